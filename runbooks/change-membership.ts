@@ -112,8 +112,10 @@ const stageBuilders: Record<
         canElectGate(nodes, list, options),
         ...(isVoter(list, node)
           ? []
-          : [forbidOverride('An empty voter can elect a leader that lacks writes.', inSyncGate(nodes, list, options))]),
-        ...editSteps(node, options),
+          : [
+              forbidOverride('An empty voter can elect a leader that lacks writes.', inSyncGate(nodes, list, options)),
+              ...editSteps(node, options),
+            ]),
       ]),
     ]
   },
@@ -152,7 +154,7 @@ const stageBuilders: Record<
 /** No gate stands before the rollout, since a resume would ask it again while the lists differ. */
 function buildRestartStages(id: string, move: MembershipMove, options: MembershipOptions): Stages {
   const { list, before } = move
-  const { timeouts, standalone } = options
+  const { timeouts } = options
   const nodes = listRunning(before)
   const restartParts = (node: NodeName, restart: Step<Action>, newList: ServerList) => [
     listsGate(nodes, listListsDuring(move), options),
@@ -164,8 +166,8 @@ function buildRestartStages(id: string, move: MembershipMove, options: Membershi
       timeouts.cluster,
     ),
     restart,
-    // With an id, no login takes it for the server of the old entry.
-    ...(node === standalone && list.length === 2 ? editSteps(node, options) : []),
+    // A server that was alone may have an id now, without which no login knows it.
+    ...(before.list.length === 1 ? list.flatMap(({ name }) => editSteps(name, options)) : []),
     gate(
       'joined',
       `${node} is in sync, or waits for the others to get its list`,

@@ -62,11 +62,17 @@ export function buildConfigurePlan(members: readonly MemberChanges[], options: C
     ],
     restart: step('configure', `Configure ${member.node}`, { do: 'configure-member', ...member }),
     afterRestart: member.move ? [editClusterFileStep(member.node, member.move.to)] : [],
-    postParts: [hasNewSettingsGate('has-settings', member)],
+    // That unit's start script is in the data folder.
+    postParts: [
+      hasNewSettingsGate('has-settings', member),
+      ...(member.move && options.withoutUnit.includes(member.node) ? [installZookeeperUnitStep(member.node)] : []),
+    ],
   }))
   const reportNotes = omitFalse(
     members.some(({ move }) => move) &&
       'The data is copied. The old folders keep theirs as version-2.moved-*, for you to delete.',
+    members.some(({ move }) => move && move.from.dataLogDir === move.to.dataDir) &&
+      'Warning: with the old zoo.cfg, a server would start without its logs, and lose writes.',
   )
   return {
     ...commonFields,

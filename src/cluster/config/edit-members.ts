@@ -48,7 +48,10 @@ export function editMemberInText(text: string, name: NodeName, edit: MemberEdit 
   const { start, end, dash, item } = locateEntry(text, list, Math.min(index, members.length - 1))
   const lineBreak = text.includes('\r\n') ? '\r\n' : '\n'
   const lines = newEntry ? formatEntry(newEntry, oldEntry && { item, entry: oldEntry }) : []
-  const entryText = lines.map((line, i) => `${i === 0 ? dash : ' '.repeat(dash.length)}${line}${lineBreak}`).join('')
+  const dashComments = (oldEntry && newEntry && text.slice(start, item.range?.[0]).match(/#.*/g)) || []
+  const entryText = [...dashComments, ...lines]
+    .map((line, i) => `${i === 0 ? dash : ' '.repeat(dash.length)}${line}${lineBreak}`)
+    .join('')
   const head = text.slice(0, oldEntry ? start : end)
   const newText = head + (head.endsWith('\n') ? '' : lineBreak) + entryText + text.slice(end)
   if (isDeepStrictEqual(parseMembers(newText), members.toSpliced(index, 1, ...(newEntry ? [newEntry] : []))))
@@ -86,5 +89,5 @@ function formatEntry(
   // These are outside the lines that are replaced.
   if (old)
     Object.assign(old.item, { commentBefore: null, comment: old.item.flow ? old.item.comment?.split('\n')[0] : null })
-  return document.toString({ lineWidth: 0 }).trim().split(/\r?\n/)
+  return document.toString({ lineWidth: 0, verifyAliasOrder: false }).trim().split(/\r?\n/)
 }

@@ -28,7 +28,7 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
     .join('; ')
   const applyHint = firstChange.setup?.pendingEdit
     ? suggest`to move the data, undo the edit, and see:  dcosctl node configure --members --set dataDir=PATH --plan`
-    : suggest`see whether a restart can apply it:  dcosctl node restart --members --plan`
+    : suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
   const renewHint = prefixSuggestion(
     `if the change is meant, ${firstChange.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
     suggestRenewingMembers(firstChange.member),

@@ -55,6 +55,7 @@ async function probeMember(ctx: ClusterContext, name: NodeName) {
     const { mode, takesNoClients } = await fetchZookeeperState(ctx, name)
     return { name, mode, takesNoClients, why: `ZooKeeper on ${name} has no quorum`, isReached: true }
   } catch (error) {
-    return { name, why: errorMessage(error), isReached: provesServiceDown(error) }
+    // A machine that is about to replace the member has no files to save.
+    return { name, why: errorMessage(error), isReached: provesServiceDown(error) && !ctx.changingMembers?.has(name) }
   }
 }

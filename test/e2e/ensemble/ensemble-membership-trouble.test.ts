@@ -53,11 +53,23 @@ describe('members change', { ...unless(labUnavailable({ s3: false })), timeout: 
     await scene.expectMembers('zk2 zk3 zk4')
   })
 
+  test('the leader dies for good between two lists: the others get their quorum back, and it can be removed', async () => {
+    const scene = await open(4, three, {})
+    const victim = await cutPowerDuring(scene, 'node add @zk4', /^members-restart-3/, () => scene.findLeader(three))
+    const survivors = scene.ensemble.names.filter(name => name !== victim)
+
+    await scene.ensemble.untilServing(survivors)
+    await scene.type(0, 'run abandon --reason test')
+    await scene.type(0, `node remove ${victim} --accept outage`)
+
+    await scene.expectMembers(survivors.join(' '))
+  })
+
   test('the new server dies for good in the middle: backups go on, and it can be removed', async () => {
     const scene = await open(5, three, {})
     await cutPowerDuring(scene, 'node add @zk4', /^members-restart-3/, async () => 'zk4')
 
-    await scene.type(0, 'backup')
+    expect(await scene.type(3, 'backup')).toMatch(/lacks files of zk4.*The backup is kept/)
     await scene.type(0, 'run abandon --reason test')
     expect(await scene.type(0, 'node remove zk4 --accept outage')).toContain('if it comes back')
 
@@ -121,6 +133,7 @@ describe('members change', { ...unless(labUnavailable({ s3: false })), timeout: 
 
     await scene.expectMembers(`${three} zk4`)
     expect(await scene.ensemble.modeOf('zk4')).toBe('observer')
+    expect(await onNode(scene.lab, 'zk4', 'cat "$(readlink /var/lib/zookeeper/myid)"')).toMatch(/^4\b/)
   })
 
   test('that were started by hand', async () => {

@@ -85,7 +85,9 @@ describe.for([
     })
 
     test('a backup of the single server still restores', async () => {
-      await scene.type(0, `restore ${scene.operator.runs()[0]} --only zookeeper --confirm lab`)
+      const restore = `restore ${scene.operator.runs()[0]} --only zookeeper --confirm`
+      const [confirmation] = /lab@zk\d/.exec(await scene.type(10, `${restore} lab`)) ?? []
+      await scene.type(0, `${restore} ${confirmation}`)
       await scene.type(0, 'check zookeeper-quorum')
     })
   })

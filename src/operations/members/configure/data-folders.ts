@@ -19,7 +19,7 @@ export async function planDataMove(
   settings: ZooSettings,
   wanted: WantedSettings,
 ): Promise<DataMove | undefined> {
-  const { dataDir, dataLogDir = dataDir, runAs: user, config } = getEnsembleMember(ctx, node)
+  const { dataDir, dataLogDir = dataDir, runAs: user, config, unit = '' } = getEnsembleMember(ctx, node)
   const newDataDir = wanted.get('dataDir') ?? dataDir
   const keepsLogDir = settings.has('dataLogDir') && !wanted.has('dataLogDir')
   const to = { dataDir: newDataDir, dataLogDir: keepsLogDir ? dataLogDir : (wanted.get('dataLogDir') ?? newDataDir) }
@@ -30,7 +30,7 @@ export async function planDataMove(
     { old: dataLogDir, new: to.dataLogDir, pattern: 'log.*' },
   ]
   for (const folder of folders) {
-    const options = { runAs: 'root', variables: { ...folder, user, config }, timeoutMs: 120_000 } as const
+    const options = { runAs: 'root', variables: { ...folder, user, config, unit }, timeoutMs: 120_000 } as const
     const problems = (await runScriptOrThrow(host, 'looking at the new folder', checkFolderScript, options)).trim()
     if (problems) throw refusedError(`On ${node}, ${folder.new} ${problems.replaceAll('\n', ', and ')}.`)
   }

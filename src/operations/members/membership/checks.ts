@@ -26,7 +26,7 @@ import type { ServerList } from '../../../plan/membership-actions.ts'
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { explainProblem, membersServeCheck } from '../checks.ts'
-import { isServing, maxElectionSeconds, sortMembersByRole } from '../order.ts'
+import { isServing, type MemberWithRole, maxElectionSeconds, sortMembersByRole } from '../order.ts'
 
 interface MemberRole {
   readonly name: NodeName
@@ -47,6 +47,28 @@ function withMembers(ctx: ClusterContext, roles: readonly MemberRole[]): Cluster
 const pickServers = (list: ServerList, nodes: readonly NodeName[]): ServerList =>
   list.filter(({ name }) => nodes.includes(name))
 
+const awaitQuorum = (roles: readonly MemberWithRole[]): boolean =>
+  !roles.some(isServing) && roles.some(({ role }) => role === 'does not serve')
+
+const fetchRolesAfterElection = (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MemberWithRole[]> =>
+  pollUntil(
+    maxElectionSeconds,
+    () => sortMembersByRole(ctx, nodes),
+    roles => !awaitQuorum(roles),
+  )
+
+/**
+ * Leaves out those that can't be reached while nobody serves. If the leader is lost between two lists, the next restart
+ * is what brings the quorum back.
+ */
+async function listNodesToCheck(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly NodeName[]> {
+  const logins = await Promise.allSettled(nodes.map(node => ctx.hosts.host(node)))
+  const reachedNodes = nodes.filter((_, index) => logins[index]?.status === 'fulfilled')
+  const failure = logins.find(login => login.status === 'rejected')
+  if (failure && !awaitQuorum(await fetchRolesAfterElection(ctx, reachedNodes))) throw failure.reason
+  return reachedNodes
+}
+
 export const serversInSyncCheck: GateCheck<'servers-in-sync'> = ({ nodes, list }, ctx, signal) =>
   membersServeCheck({ ask: 'members-serve', members: nodes }, withList(ctx, pickServers(list, nodes)), signal)
 
@@ -61,18 +83,17 @@ function withList(ctx: ClusterContext, list: ServerList): ClusterContext {
 
 export const serversCanElectCheck: GateCheck<'servers-can-elect'> = async (check, ctx, signal) => {
   // The ports of an observer are tried too, since it may be about to vote.
-  const list = pickServers(check.list, check.nodes).map(server => ({
+  const list = pickServers(check.list, await listNodesToCheck(ctx, check.nodes)).map(server => ({
     ...server,
     isObserver: server.isObserver && !ctx.changingMembers?.has(server.name),
   }))
-  await Promise.all(check.nodes.map(node => ctx.hosts.host(node)))
   return mastersCanLeadCheck({ ask: 'masters-can-lead' }, withList(ctx, list), signal)
 }
 
 export const serversHaveListsCheck: GateCheck<'servers-have-lists'> = async ({ nodes, lists }, ctx) => {
   const wanted = lists.map(describeServerRoles).join('; or ')
   const problems = await Promise.all(
-    nodes.map(async node => {
+    (await listNodesToCheck(ctx, nodes)).map(async node => {
       const { servers } = await inspectMemberHost(ctx, node)
       return lists.some(list => haveSameRoles(list, servers)) ? [] : `${node} has ${describeServerRoles(servers)}`
     }),
@@ -91,11 +112,7 @@ interface ServerStates {
 }
 
 async function fetchServerStates(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<ServerStates> {
-  const roles = await pollUntil(
-    maxElectionSeconds,
-    () => sortMembersByRole(ctx, nodes),
-    all => all.some(isServing) || !all.some(({ role }) => role === 'does not serve'),
-  )
+  const roles = await fetchRolesAfterElection(ctx, nodes)
   const currentRoles = roles.map(({ node, role }) => ({ name: node, isObserver: role === 'observer' }))
   const members = await fetchZookeeperMembers(withMembers(ctx, currentRoles), nodes)
   const isWaiting = await Promise.all(
@@ -113,11 +130,12 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
   ctx,
 ) => {
   const wanted = 'all others in sync, and a quorum of them'
+  const reachedNodes = await listNodesToCheck(ctx, nodes)
   const [{ members, servingVoters, waitingNodes }, steps] = await Promise.all([
-    fetchServerStates(ctx, nodes),
+    fetchServerStates(ctx, reachedNodes),
     checkNoRunningSteps(
       ctx,
-      nodes.filter(name => name !== node),
+      reachedNodes.filter(name => name !== node),
       'pass',
     ),
   ])

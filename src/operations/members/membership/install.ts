@@ -1,6 +1,6 @@
 // Gives a new machine the programs, user, unit and settings of a member.
 
-import { dirname, resolve } from 'node:path/posix'
+import { resolve } from 'node:path/posix'
 import { refusedError } from '../../../base/errors.ts'
 import { dcosctlDataDirOnNode } from '../../../base/node-data-dir.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
@@ -30,10 +30,13 @@ export interface DonorInstallation {
   readonly copy: InstallationCopy
   /** Empty if a package has installed them. */
   readonly programs: readonly string[]
+  /** What else its start needs and is not copied, such as Java and its agents. */
+  readonly otherFiles: readonly string[]
   /** A machine that has this file has the programs. */
   readonly jar: string
 }
 
+const keyFilePatterns = ['*.jks', '*.p12', '*.pfx', '*.pem', '*.key', '*.keytab', '*jaas*.conf']
 const secretFileKeyPattern = /(Store\.(location|passwordPath)|ssl\.(key|trust)Store|\.auth\.login\.config)$/
 
 /** @throws DcosctlError REFUSED */
@@ -46,18 +49,22 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
   // Kafka has its jars in libs.
   const home = readClassPath(process)?.home.replace(/\/libs$/, '') ?? ''
   const logFolders = [...properties].flatMap(([key, value]) => (/\.logs?\.dir$/.test(key) ? toPath(value) : []))
+  const mentionedPaths = process.command
+    .filter(word => /^(-javaagent:|-D(?!.*\.(log|out|pid)$)|\/\S*\/java$)/.test(word))
+    .flatMap(word => word.split(/[=:,]/).filter(part => part.startsWith('/')))
   const { value, values } = parseKeyValues(
     await runScriptOrThrow(await ctx.hosts.host(donor), 'looking at its installation', describeScript, {
       runAs: 'root',
-      variables: { unit, config, home },
+      variables: { unit, config, home, user, mentioned: mentionedPaths.join('\n') },
       args: [dataDir, dataLogDir, process.folder, ...logFolders].filter(path => path !== '/'),
       timeoutMs: 60_000,
     }),
   )
   const programs = values('program')
-  const agentJars = process.command
-    .flatMap(word => /^-javaagent:([^=]+)/.exec(word)?.[1] ?? [])
-    .filter(jar => !programs.includes(dirname(toPath(jar))))
+  const copiedPaths = [...programs, ...values('setting'), ...values('unit')]
+  const otherFiles = values('required')
+    .map(toPath)
+    .filter(path => !copiedPaths.some(copied => `${path}/`.startsWith(`${copied}/`)))
   const secretFiles = [...properties, ...settings].flatMap(
     ([key, path]) => (secretFileKeyPattern.test(key) && path) || [],
   )
@@ -69,12 +76,13 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
   const copy = {
     folders: folders.toSorted((a, b) => a.path.length - b.path.length),
     ...(target && { link: { path: home, target } }),
-    files: [...values('setting'), ...(unit ? [] : [getMemberStartScriptPath(member)])],
+    files: [...new Set(values('setting')), ...(unit ? [] : [getMemberStartScriptPath(member)])],
     unitFiles: [...new Set(values('unit'))].filter(path => !values('setting').includes(path)),
-    requiredFiles: [...new Set([...secretFiles, ...agentJars].map(toPath))],
+    requiredFiles: [...new Set(secretFiles.map(toPath))],
   }
   const paths = [
     ...programs,
+    ...otherFiles,
     ...folders.map(({ path }) => path),
     ...copy.files,
     ...copy.unitFiles,
@@ -85,7 +93,7 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
   const jar =
     value('jar') ??
     listClassPath(process).find(entry => /(zookeeper(-[\d.]+)?\.jar|(zookeeper|kafka)\/\*)$/.test(entry))
-  return { copy, programs, jar: jar ? toPath(jar.replace(/\*$/, '')) : config }
+  return { copy, programs, otherFiles, jar: jar ? toPath(jar.replace(/\*$/, '')) : config }
 }
 
 export const installZookeeperHandler: ActionHandler<'install-zookeeper'> = {
@@ -113,7 +121,7 @@ export const copyInstallationHandler: ActionHandler<'copy-installation'> = {
     const { runAs: user, dataDir, config } = member
     const [archive, unitArchive] = [`${dcosctlDataDirOnNode}/installation.tar`, `${dcosctlDataDirOnNode}/unit.tar`]
     const transfer = async (paths: readonly string[], runAs: RunAs, target: string): Promise<void> => {
-      const variables = { excluded: copy.requiredFiles.join('\n') }
+      const variables = { excluded: (runAs === 'root' ? [] : [...keyFilePatterns, ...copy.requiredFiles]).join('\n') }
       const options = { purpose: 'packing its installation', runAs, variables, args: paths, idleTimeoutMs: 120_000 }
       await uploadToOwnFolder(
         ctx,

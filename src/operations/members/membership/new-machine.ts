@@ -7,6 +7,7 @@ import { refusedError, usageError } from '../../../base/errors.ts'
 import { readScript } from '../../../base/shell/script.ts'
 import { formatFullList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
+import type { RunAs } from '../../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
@@ -62,9 +63,19 @@ export async function identifyMachine(ctx: ClusterContext, host: string, donor: 
   }
 }
 
-async function inspectMachine(ctx: ClusterContext, node: NodeName, jar = ''): Promise<KeyValues> {
+async function inspectMachine(
+  ctx: ClusterContext,
+  node: NodeName,
+  jar = '',
+  programs: readonly string[] = [],
+): Promise<KeyValues> {
   const { dataDir, dataLogDir = dataDir, clientPort } = getEnsembleMember(ctx, node)
-  const options = { runAs: 'root', variables: { dataDir, dataLogDir, jar, clientPort }, timeoutMs: 30_000 } as const
+  const options = {
+    runAs: 'root',
+    variables: { dataDir, dataLogDir, jar, clientPort },
+    args: programs,
+    timeoutMs: 30_000,
+  } as const
   return parseKeyValues(
     await runScriptOrThrow(await ctx.hosts.host(node), 'looking for ZooKeeper', inspectScript, options),
   )
@@ -82,11 +93,11 @@ const emptyingSuggestion = 'if nobody needs it, stop ZooKeeper there, and rename
 export async function planNewMachine(
   ctx: ClusterContext,
   node: NodeName,
-  { copy, programs, jar }: DonorInstallation,
+  { copy, programs, jar, otherFiles }: DonorInstallation,
   peerHosts: readonly string[],
   install: InstallCommand | undefined,
 ): Promise<NewMachine> {
-  const machine = await inspectMachine(ctx, node, jar)
+  const machine = await inspectMachine(ctx, node, jar, programs)
   const addresses = await Promise.all(peerHosts.map(host => resolveOnMember(ctx, node, host)))
   const unknownHosts = peerHosts.filter((_, index) => addresses[index] === undefined)
   const missingSoftware = install
@@ -99,6 +110,7 @@ export async function planNewMachine(
   const problems = omitFalse(
     ...signsOfUse,
     missingSoftware.length > 0 && `it lacks ${formatFullList(missingSoftware)}`,
+    machine.all.has('programs') && `${machine.value('programs')} has other programs than the members`,
     !machine.value('systemd') && 'it has no systemd',
     unknownHosts.length > 0 && `it knows no address of ${formatFullList(unknownHosts)}`,
   )
@@ -111,7 +123,12 @@ export async function planNewMachine(
       ),
       ...omitFalse(missingSoftware.length > 0 && suggest`say how that is installed:  --install-command COMMAND`),
     )
-  return { node, install, copy: { ...copy, files: [...(machine.value('jar') ? [] : programs), ...copy.files] } }
+  const requiredFiles = [...new Set([...copy.requiredFiles, ...(await listUnreadable(ctx, node, otherFiles, 'root'))])]
+  return {
+    node,
+    install,
+    copy: { ...copy, requiredFiles, files: [...(machine.value('jar') ? [] : programs), ...copy.files] },
+  }
 }
 
 /** Once the step after it has begun, what the machine has is ours. */
@@ -125,10 +142,7 @@ export const machineIsEmptyCheck: GateCheck<'machine-is-empty'> = async ({ node 
 
 export const machineHasFilesCheck: GateCheck<'machine-has-files'> = async ({ node, paths }, ctx) => {
   const { runAs: user } = getEnsembleMember(ctx, node)
-  const script = 'for path; do [ -r "$path" ] || echo "$path"; done'
-  const options = { runAs: { user }, args: paths, timeoutMs: 30_000 }
-  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking for key files', script, options)
-  const missingPaths = paths.filter(path => output.split('\n').includes(path))
+  const missingPaths = await listUnreadable(ctx, node, paths, { user })
   const wanted = `files that ${user} can read`
   if (missingPaths.length === 0) return { well: true, saw: wanted, wanted }
   return {
@@ -137,4 +151,16 @@ export const machineHasFilesCheck: GateCheck<'machine-has-files'> = async ({ nod
     wanted,
     remedy: `put them on ${node}`,
   }
+}
+
+async function listUnreadable(
+  ctx: ClusterContext,
+  node: NodeName,
+  paths: readonly string[],
+  runAs: RunAs,
+): Promise<readonly string[]> {
+  const script = 'for path; do [ -r "$path" ] || echo "$path"; done'
+  const options = { runAs, args: paths, timeoutMs: 30_000 }
+  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking for key files', script, options)
+  return paths.filter(path => output.split('\n').includes(path))
 }

@@ -12,6 +12,7 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { listCopyStoreNames } from '../../../cluster/context/stores.ts'
 import { canChangeListByRestarts, countsUnlistedFollowers } from '../../../cluster/ensemble/releases.ts'
+import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import {
@@ -30,7 +31,7 @@ import { prepareClusterFileEdits } from '../cluster-file.ts'
 import { describeRoles } from '../order.ts'
 import { planEnsembleBackupParts } from '../plan-upgrade.ts'
 import { describeLeftOutTrials } from '../trial/check.ts'
-import { describeClients } from './clients.ts'
+import { assertServerIsDead, describeClients } from './leaving-server.ts'
 import type { EnsembleSurvey } from './survey.ts'
 
 export interface MembershipFlags {
@@ -73,6 +74,8 @@ export async function planChanges(
   const list = changes.reduce(getListAfter, start.list)
   const leavers = listNames(start.list).filter(node => !listNames(list).includes(node))
   const unreachableNodes = leavers.filter(node => !ctx.setupAtLogin?.has(node))
+  for (const server of start.list)
+    if (unreachableNodes.includes(server.name)) await assertServerIsDead(ctx, donor, server)
   const deadLeavers = leavers.filter(node => !setups.has(node))
   const clients = (
     await Promise.all(leavers.filter(node => setups.has(node)).map(node => describeClients(ctx, node)))
@@ -146,7 +149,12 @@ export function describeListEdits(oldList: ServerList, newList: ServerList): rea
 
 function describeNewList(ctx: ClusterContext, oldList: ServerList, newList: ServerList): readonly Note[] {
   const [oldString, newString] = [oldList, newList].map(list =>
-    list.map(({ name, host }) => `${formatHost(host)}:${getEnsembleMember(ctx, name).clientPort}`).join(','),
+    list
+      .map(
+        ({ name, host, clientHost = ctx.setupAtLogin?.get(name)?.clientHost ?? host }) =>
+          `${formatHost(isWildcardAddress(clientHost) ? host : clientHost)}:${getEnsembleMember(ctx, name).clientPort}`,
+      )
+      .join(','),
   )
   const voterCount = listVoters(newList).length
   return omitFalse(

@@ -137,7 +137,7 @@ function assertSafeInOneRound(runningList: ServerList, newList: ServerList): voi
     [
       'The files differ so much from what runs that restarts could form two quorums:',
       ...edits.map(edit => `  ${edit}`),
-    ].join('\n'),
+    ],
     'undo the edit now, before a server restarts, and stop the new servers',
     'then add one voter at a time, remove one at a time, and change a weight by 1; repeat this command after each edit',
   )

@@ -9,9 +9,10 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { refuseIfSettingsChanged } from '../../../cluster/discovery/changed-settings.ts'
 import { listKnownServers } from '../../../cluster/ensemble/identity.ts'
 import { getRunsFolder, listRuns } from '../../../engine/runs.ts'
+import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 import type { MembershipChange } from '../../../plan/facts/membership-order.ts'
-import { haveSameRoles, listVoters, withServer } from '../../../plan/facts/server-list.ts'
+import { listVoters } from '../../../plan/facts/server-list.ts'
 import type { ListedServer, MemberEdit, ServerList } from '../../../plan/membership-actions.ts'
 import { getRunbookTraits } from '../../../plan/runbooks.ts'
 import { listTopLevelSteps, type NodeName } from '../../../plan/types.ts'
@@ -120,15 +121,16 @@ async function findJoiners(
       ctx.setChangingMember?.(applyMemberEdit(members, name, { donor }))
       joiners.set(name, { change: { kind: 'refill', server: listed, unusedId: id }, edit: { donor } })
     } else if (listed) {
+      // An abandoned run may have left it in some lists, as an observer, or with the weight 0.
+      const observes = members.some(member => member.name === name && member.observer)
       const server = {
         ...listed,
-        isObserver: members.some(member => member.name === name && member.observer),
-        group,
-        weight,
+        isObserver: observes,
+        ...((listed.isObserver || (listed.group === 0 && listed.weight === 0)) && !observes && { group, weight }),
       }
-      const isEverywhere = [...setups.values()].every(({ servers }) => haveSameRoles(servers, withServer(list, server)))
-      const isNewest = listed === list.at(-1)
-      if (setups.has(name) && isNewest && !isEverywhere)
+      const hasRole = (line: ZooCfgServer) =>
+        line.id === server.id && line.isObserver === observes && line.weight === server.weight
+      if (setups.has(name) && list.length > 1 && ![...setups.values()].every(({ servers }) => servers.some(hasRole)))
         joiners.set(name, { change: { kind: 'add', server }, edit: undefined })
     } else if (!joiners.has(name)) {
       const edit = { donor, address, ...(host !== address && { host }), id, observer: isObserver }

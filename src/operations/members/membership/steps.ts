@@ -1,11 +1,12 @@
 // The steps that give a server another list, and that retire it.
 
-import { OperationError } from '../../../base/errors.ts'
+import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
+import { inspectMember } from '../../../cluster/ensemble/installation.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 import { describeServerRoles, formatServerList } from '../../../plan/facts/server-list.ts'
 import { readSettingsFile } from '../configure/settings-on-disk.ts'
@@ -55,6 +56,13 @@ export const setServerListHandler: ActionHandler<'set-server-list'> = {
     const script = hasStarted ? '' : await buildSetListScript(ctx, action)
     await runNodeScriptOrThrow(ctx, { node, script, label: 'restart' }, stepContext)
     ctx.setupAtLogin?.set(node, await inspectMemberHost(ctx, node))
+    if (action.donor && ctx.file.ssh.sudoPassword)
+      await inspectMember(await ctx.hosts.host(node), getEnsembleMember(ctx, node), 'login').catch(error =>
+        stepContext.log(
+          `let the login user read zoo.cfg and myid, or later logins fail: ${errorMessage(error)}`,
+          'warning',
+        ),
+      )
     return `it runs with ${describeServerRoles(list)}`
   },
 }

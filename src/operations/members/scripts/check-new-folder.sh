@@ -1,5 +1,5 @@
 # Prints why the server can't move from the folder $old to $new. $pattern matches the files that move.
-: "${old?}" "${new?}" "${pattern?}" "${user?}" "${config?}"
+: "${old?}" "${new?}" "${pattern?}" "${user?}" "${config?}" "${unit?}"
 . ../../../base/shell/switch-user.sh
 . ../../../cluster/ensemble/scripts/servers.sh
 [ ! "$old" -ef "$new" ] || exit 0
@@ -16,5 +16,8 @@ real=$(readlink -f "$existing/")
 if findServer "$config" && ! { [ -w "/proc/$pid/root$real" ] && [ "/proc/$pid/root$real" -ef "$real" ]; }; then
   echo "is read-only or hidden for the server's unit"
 fi
+case $pattern$(systemctl show -p PIDFile "$unit" 2>/dev/null) in
+  snapshot*="$old"/*) echo "would get the pid file, which $unit expects in $old; remove its PIDFile" ;;
+esac
 neededKib=$(du -sk "$old/version-2/" | cut -f 1)
 [ "$(df -Pk "$real" | awk 'NR == 2 { print $4 }')" -gt "${neededKib:-0}" ] || echo "needs $((neededKib / 1024 + 1)) MiB free"

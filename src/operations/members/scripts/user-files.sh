@@ -15,9 +15,18 @@ makeFolder() {
   # Everybody may make a folder in /tmp.
   [ "$2" = root ] || [ ! -k "${theirs:-/}" ] || asUser "$user"
   (umask 022 && $as mkdir -p "$1") || exit
-  [ -z "$as" ] || return 0
+  if [ -n "$as" ]; then $as chmod -f "$3" "$1"; return 0; fi
   chmod "$3" "$1" && chgrp "$(id -g -- "$user")" "$1" || exit
   [ "$2" = root ] || chown -- "$user" "$1" || exit
+}
+
+# findMyid DATADIR: sets $myidFile, and $as for changing it. Debian's package links it into /etc, and restores that link
+# at each upgrade. Root follows no other link of the user.
+findMyid() {
+  myidFile=/etc/zookeeper/conf/myid
+  if [ "$(readlink "$1/myid")" = $myidFile ]; then asWriterOf $myidFile; return; fi
+  myidFile=$1/myid
+  asOwner "${unit?}" "$1" "$user"
 }
 
 # writeFile PATH TEXT: replaces it at once, as $as.

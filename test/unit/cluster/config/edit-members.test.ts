@@ -52,3 +52,11 @@ test('an edit that would reach other members through an alias is refused', () =>
   const text = plainText.replace('/d\n', '&data /d\n').replace('/d }', '*data }')
   expect(() => editMemberInText(text, 'zk1', { dataDir: '/new' })).toThrow('other entries would change')
 })
+
+test('an alias and a comment behind the dash stay', () => {
+  const text = plainText
+    .replace('name: solr', 'name: &user solr')
+    .replace('runAs: zk', 'runAs: *user')
+    .replace('- name', '- # main\n    name')
+  expect(editMemberInText(text, 'zk1', { dataDir: '/new' })).toBe(text.replace('/d\n', '/new\n'))
+})

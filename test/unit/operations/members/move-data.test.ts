@@ -30,7 +30,7 @@ describe.for(['a a>b b', 'a a>a b', 'a b>a a', 'a b>b a', 'a b>c b', 'a a>a/x a/
     }
     function run(phases: string, isSwitched = false) {
       const script = buildDataFilesScript({ from: toFolders(before), to: toFolders(after) }, isSwitched)
-      for (const phase of phases.split(' ')) execFileSync('sh', ['-c', script, 'sh', phase])
+      for (const phase of phases.split(' ')) execFileSync('sh', ['-c', script, 'sh', phase], { stdio: 'pipe' })
       const paths = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(path =>
         /myid$|version-2\//.test(path),
       )
@@ -53,6 +53,19 @@ describe.for(['a a>b b', 'a a>a b', 'a b>a a', 'a b>b a', 'a b>c b', 'a a>a/x a/
     write(after, 'later')
     expect(run('copy finish copy finish', true)).toEqual(filesIn(after, 'later'))
   })
+
+  test('if both sides have data that is no copy, nothing moves', () => {
+    const { write, run } = disk()
+    write(after, 'other')
+    expect(() => run('copy', true)).toThrow('the writes of one would be lost')
+  })
+
+  if (before.some(folder => !after.includes(folder)))
+    test('no server can use the folder that was left', () => {
+      const { write, run } = disk()
+      run('copy finish')
+      expect(() => write(before, 'empty')).toThrow('EEXIST')
+    })
 
   test('if zoo.cfg cannot be edited, the server finds its folders as they were', () => {
     expect(disk().run('copy undo')).toEqual(filesIn(before, 'first'))

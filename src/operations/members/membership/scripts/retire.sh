@@ -1,10 +1,10 @@
 # Stops a server for good. Without its myid it can't start, whatever enables its unit again. It also takes the variables
-# of server.sh.
-: "${dataDir?}" "${user?}"
+# of its libraries.
+: "${dataDir?}"
 . ../../scripts/server.sh
-. ../../../../base/shell/switch-user.sh
-asOwner "$unit" "$dataDir" "$user"
-[ ! -e "$dataDir/myid" ] || $as mv -f "$dataDir/myid" "$dataDir/myid.removed" || exit
+. ../../scripts/user-files.sh
+findMyid "$dataDir"
+[ ! -e "$myidFile" ] || $as mv -f "$myidFile" "$myidFile.removed" || exit
 if systemctl cat "$unit" >/dev/null 2>&1 || findServer "$config"; then
   must systemctl disable "$unit" || exit
   stopServer

@@ -8,8 +8,8 @@ if [ -n "$newFile" ]; then
   writeFile "$newFile" "$newText"
 fi
 # Between these two writes, a server's list lacks its id, or it is standalone. So it can't join with a wrong role.
-asOwner "$unit" "$dataDir" "$user"
-[ "$($as cat "$dataDir/myid" 2>/dev/null)" = "$myid" ] || writeFile "$dataDir/myid" "$myid"
+findMyid "$dataDir"
+[ "$($as cat "$myidFile" 2>/dev/null)" = "$myid" ] || writeFile "$myidFile" "$myid"
 /bin/sh -c "$editScript" && /bin/sh -c "$editDynamicScript" || exit
 ! $enablesUnit || must systemctl enable "$unit" || exit
 stopServer

@@ -8,12 +8,20 @@ extract() {
   $as tar -C / -xf - --no-same-owner --no-same-permissions --backup=numbered ".$2" <"$1" || exit
 }
 
-id -- "$user" >/dev/null 2>&1 || useradd --system --user-group --home-dir "$dataDir" --shell /bin/false -- "$user" || exit
+for file in $files; do
+  for jar in "$file"/zookeeper-[0-9]*.jar; do
+    [ ! -e "$jar" ] || tar -tf "$archive" ".$jar" >/dev/null 2>&1 || refuse "$jar is of another version"
+  done
+done
+id -- "$user" >/dev/null 2>&1 ||
+  { groupadd -f --system -- "$user" && useradd --system -g "$user" --home-dir "$dataDir" --shell /bin/false -- "$user"; } || exit
 # With the donor's list and an old myid, it would start as an empty voter.
 if systemctl cat "$unit" >/dev/null 2>&1; then must systemctl disable "$unit" && must systemctl stop "$unit" || exit; fi
+findMyid "$dataDir"
+$as rm -f "$myidFile" || exit
 asUser "$user"
 asServer=$as
-$asServer rm -f "$dataDir/myid" "$dataDir/version-2/snapshot.0" || exit
+$asServer rm -f "$dataDir/version-2/snapshot.0" || exit
 
 if [ -n "$link" ] && [ ! -e "$link" ]; then
   asWriterOf "$linkTarget"
@@ -32,4 +40,6 @@ for file in $unitFiles; do
   extract "$unitArchive" "$file"
 done
 sync
-must systemctl daemon-reload
+must systemctl daemon-reload || exit
+group=$(systemctl show -p Group "$unit" | cut -d = -f 2)
+[ -z "$group" ] || getent group "$group" >/dev/null || groupadd --system -- "$group"

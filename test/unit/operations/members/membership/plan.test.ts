@@ -78,6 +78,16 @@ describe('a removal', () => {
     ])
   })
 
+  test('takes no server for dead that only refuses the login', async () => {
+    const { ctx, logIn, prints } = await ensemble(5)
+    await logIn()
+    ctx.setupAtLogin?.delete('zk5')
+    const plan = () => planMembershipChange(ctx, { add: [], remove: ['zk5'], reason: 'test' }, 'ann')
+    expect((await plan()).reportNotes?.join()).toContain('if it comes back')
+    prints(2, '/dev/tcp', 'open\n')
+    await expect(plan()).rejects.toThrow('still answers zk2')
+  })
+
   test.each<[string, (fake: Awaited<ReturnType<typeof ensemble>>) => unknown]>([
     ['only while they have a quorum', ({ member }) => Object.assign(member(1), { mode: 'looking' })],
     ["3.5.8 can't safely", ({ member }) => Object.assign(member(3), { version: '3.5.8' })],
@@ -102,10 +112,10 @@ describe('a replacement at the old address', () => {
     const { plan, member, prints, ask } = await ensemble(3)
     member(3).process = undefined
     expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: true })
-    prints(3, 'snapshot.0', 'data=/data/version-2\n')
+    prints(3, 'snapshot.0', 'data=/data/version-2\nprograms=/opt/lib\n')
 
     await expect(plan(request)).rejects.toThrow(
-      /data in .data.version-2.*lacks Java and ZooKeeper's package.*no address of zk1/,
+      /data in .data.version-2.*lacks Java and ZooKeeper's package.*other programs.*no address of zk1/,
     )
     expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: false })
   })

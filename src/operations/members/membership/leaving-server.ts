@@ -1,11 +1,14 @@
-// Finds the clients of a server. It asks the kernel, since servers refuse `cons` by default.
+// Looks at a server that shall leave: who its clients are, or whether it is really dead.
 
+import { refusedError } from '../../../base/errors.ts'
 import { readScript } from '../../../base/shell/script.ts'
 import { formatShortList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { normalizeHost } from '../../../formats/zookeeper/zoo-cfg.ts'
+import type { ListedServer } from '../../../plan/membership-actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 const listClientsScript = readScript(import.meta, 'scripts/list-clients.sh')
@@ -16,7 +19,7 @@ function decodeAddress(hex: string): string {
   return bytes.length === 4 ? bytes.join('.') : normalizeHost(bytes.toString('hex').replaceAll(/.{4}\B/g, '$&:'))
 }
 
-/** Returns a sentence, or nothing if it has no clients. */
+/** Returns a sentence, or nothing if it has no clients. It asks the kernel, since servers refuse `cons` by default. */
 export async function describeClients(ctx: ClusterContext, node: NodeName): Promise<readonly string[]> {
   const { clientPort, secureClientPort } = ctx.setupAtLogin?.get(node) ?? {}
   const args = [getEnsembleMember(ctx, node).clientPort, clientPort, secureClientPort].flatMap(
@@ -26,4 +29,24 @@ export async function describeClients(ctx: ClusterContext, node: NodeName): Prom
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'listing its clients', listClientsScript, options)
   const addresses = new Set(output.match(/^([\dA-F]{8}|[\dA-F]{32})$/gm)?.map(decodeAddress))
   return addresses.size > 0 ? [`${node} has clients on ${formatShortList([...addresses].toSorted())}.`] : []
+}
+
+/** @throws DcosctlError REFUSED if the member `witness` still reaches it */
+export async function assertServerIsDead(
+  ctx: ClusterContext,
+  witness: NodeName,
+  { name, host, electionPort }: ListedServer,
+): Promise<void> {
+  const script = `timeout 5 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo open' "$@"`
+  const options = {
+    purpose: 'trying its port',
+    runAs: 'login',
+    args: [host, `${electionPort}`],
+    timeoutMs: 30_000,
+  } as const
+  if ((await (await ctx.hosts.host(witness)).run(script, options)).stdout.includes('open'))
+    throw refusedError(
+      `dcosctl can't log in to ${name}, but its ZooKeeper still answers ${witness}.`,
+      suggest`stop it yourself, or see why the login fails:  dcosctl node exec ${name} -- true`,
+    )
 }
