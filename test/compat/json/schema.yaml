@@ -35,6 +35,13 @@
   .changes[].key: string
   .changes[].to: null | string
   .do: '"configure-member"'
+  .move: object
+  .move.from: object
+  .move.from.dataDir: string
+  .move.from.dataLogDir: string
+  .move.to: object
+  .move.to.dataDir: string
+  .move.to.dataLogDir: string
   .node: string
 <action copy-backup>:
   .: object
@@ -42,6 +49,26 @@
   .takenBy: string
   .to: array
   .to[]: string
+<action copy-installation>:
+  .: object
+  .copy: object
+  .copy.files: array
+  .copy.files[]: string
+  .copy.folders: array
+  .copy.folders[]: object
+  .copy.folders[].mode: string
+  .copy.folders[].owner: '"root" | "user"'
+  .copy.folders[].path: string
+  .copy.link: object
+  .copy.link.path: string
+  .copy.link.target: string
+  .copy.requiredFiles: array
+  .copy.requiredFiles[]: string
+  .copy.unitFiles: array
+  .copy.unitFiles[]: string
+  .do: '"copy-installation"'
+  .donor: string
+  .node: string
 <action copy-stopped>:
   .: object
   .do: '"copy-stopped"'
@@ -81,6 +108,21 @@
   .do: '"drain-agent"'
   .grace: null | number
   .id: string
+  .node: string
+<action edit-cluster-file>:
+  .: object
+  .do: '"edit-cluster-file"'
+  .edit: null | object
+  .edit.address: string
+  .edit.dataDir: string
+  .edit.dataLogDir: string
+  .edit.donor: string
+  .edit.host: string
+  .edit.id: number
+  .edit.knownAs: array
+  .edit.knownAs[]: string
+  .edit.observer: boolean
+  .freedId: number
   .node: string
 <action free-disk>:
   .: object
@@ -136,6 +178,12 @@
   .sha256: string
   .url: string
   .version: string
+<action install-zookeeper>:
+  .: object
+  .command: string
+  .do: '"install-zookeeper"'
+  .node: string
+  .timeLimit: number
 <action keep-config>:
   .: object
   .do: '"keep-config"'
@@ -304,6 +352,35 @@
   .node: string
   .onlyIfNeeded: boolean
   .timeLimit: number
+<action reconfig>:
+  .: object
+  .do: '"reconfig"'
+  .from: array
+  .from[]: object
+  .from[].clientHost: string
+  .from[].clientPort: number
+  .from[].electionPort: number
+  .from[].group: number
+  .from[].host: string
+  .from[].id: number
+  .from[].isObserver: boolean
+  .from[].name: string
+  .from[].quorumPort: number
+  .from[].weight: number
+  .nodes: array
+  .nodes[]: string
+  .to: array
+  .to[]: object
+  .to[].clientHost: string
+  .to[].clientPort: number
+  .to[].electionPort: number
+  .to[].group: number
+  .to[].host: string
+  .to[].id: number
+  .to[].isObserver: boolean
+  .to[].name: string
+  .to[].quorumPort: number
+  .to[].weight: number
 <action rehearse-member>:
   .: object
   .do: '"rehearse-member"'
@@ -486,6 +563,10 @@
   .source.object: string
   .source.sha256: string
   .source.store: string
+<action retire-server>:
+  .: object
+  .do: '"retire-server"'
+  .node: string
 <action return-to-version>:
   .: object
   .do: '"return-to-version"'
@@ -535,6 +616,24 @@
   .bundle: string
   .do: '"serve-bundle"'
   .genconf: string
+<action set-server-list>:
+  .: object
+  .do: '"set-server-list"'
+  .donor: string
+  .list: array
+  .list[]: object
+  .list[].clientHost: string
+  .list[].clientPort: number
+  .list[].electionPort: number
+  .list[].group: number
+  .list[].host: string
+  .list[].id: number
+  .list[].isObserver: boolean
+  .list[].name: string
+  .list[].quorumPort: number
+  .list[].weight: number
+  .node: string
+  .onlyIfLeading: boolean
 <action sign-backup>:
   .: object
   .backup: string
@@ -851,6 +950,16 @@
   .ask: '"kafka-in-sync"'
   .roots: array
   .roots[]: string
+<check machine-has-files>:
+  .: object
+  .ask: '"machine-has-files"'
+  .node: string
+  .paths: array
+  .paths[]: string
+<check machine-is-empty>:
+  .: object
+  .ask: '"machine-is-empty"'
+  .node: string
 <check marathon-answers>:
   .: object
   .ask: '"marathon-answers"'
@@ -950,6 +1059,7 @@
 <check members-ready>:
   .: object
   .ask: '"members-ready"'
+  .listsMayDiffer: boolean
   .members: array
   .members[]: string
   .room: number
@@ -1056,11 +1166,101 @@
   .script.sha256: string
   .script.to: string
   .script.url: string
+<check server-can-stop>:
+  .: object
+  .ask: '"server-can-stop"'
+  .isOutageAccepted: boolean
+  .lists: array
+  .lists[]: array
+  .lists[][]: object
+  .lists[][].clientHost: string
+  .lists[][].clientPort: number
+  .lists[][].electionPort: number
+  .lists[][].group: number
+  .lists[][].host: string
+  .lists[][].id: number
+  .lists[][].isObserver: boolean
+  .lists[][].name: string
+  .lists[][].quorumPort: number
+  .lists[][].weight: number
+  .node: string
+  .nodes: array
+  .nodes[]: string
+<check server-has-joined>:
+  .: object
+  .ask: '"server-has-joined"'
+  .list: array
+  .list[]: object
+  .list[].clientHost: string
+  .list[].clientPort: number
+  .list[].electionPort: number
+  .list[].group: number
+  .list[].host: string
+  .list[].id: number
+  .list[].isObserver: boolean
+  .list[].name: string
+  .list[].quorumPort: number
+  .list[].weight: number
+  .node: string
+  .nodes: array
+  .nodes[]: string
 <check server-kept-data>:
   .: object
   .ask: '"server-kept-data"'
   .node: string
   .zxid: string
+<check servers-can-elect>:
+  .: object
+  .ask: '"servers-can-elect"'
+  .list: array
+  .list[]: object
+  .list[].clientHost: string
+  .list[].clientPort: number
+  .list[].electionPort: number
+  .list[].group: number
+  .list[].host: string
+  .list[].id: number
+  .list[].isObserver: boolean
+  .list[].name: string
+  .list[].quorumPort: number
+  .list[].weight: number
+  .nodes: array
+  .nodes[]: string
+<check servers-have-lists>:
+  .: object
+  .ask: '"servers-have-lists"'
+  .lists: array
+  .lists[]: array
+  .lists[][]: object
+  .lists[][].clientHost: string
+  .lists[][].clientPort: number
+  .lists[][].electionPort: number
+  .lists[][].group: number
+  .lists[][].host: string
+  .lists[][].id: number
+  .lists[][].isObserver: boolean
+  .lists[][].name: string
+  .lists[][].quorumPort: number
+  .lists[][].weight: number
+  .nodes: array
+  .nodes[]: string
+<check servers-in-sync>:
+  .: object
+  .ask: '"servers-in-sync"'
+  .list: array
+  .list[]: object
+  .list[].clientHost: string
+  .list[].clientPort: number
+  .list[].electionPort: number
+  .list[].group: number
+  .list[].host: string
+  .list[].id: number
+  .list[].isObserver: boolean
+  .list[].name: string
+  .list[].quorumPort: number
+  .list[].weight: number
+  .nodes: array
+  .nodes[]: string
 <check service-answers>:
   .: object
   .answers: boolean
@@ -1394,17 +1594,18 @@
     apps-no-worse> | <check apps-settled> | <check as-before> | <check attributes-kept> | <check backup-fresh> | <check
     calico-network> | <check can-lose-tasks> | <check databases-healthy> | <check docker-supported> | <check
     etcd-restored> | <check gets-traffic> | <check host-changes> | <check hosts-ready> | <check iam-answers> | <check
-    iam-restored> | <check kafka-in-sync> | <check marathon-answers> | <check marathon-connected> | <check
-    marathon-knows-tasks> | <check marathon-recovered> | <check masters-can-lead> | <check masters-can-start> | <check
-    member-can-stop> | <check member-has-settings> | <check member-has-snapshot> | <check member-is-filled> | <check
-    members-can-start> | <check members-can-upgrade> | <check members-ready> | <check members-serve> | <check
-    no-deployments> | <check no-running-step> | <check node-is-well> | <check old-masters-silent> | <check
-    one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
-    others-can-fill> | <check overlay-subnets> | <check plans-complete> | <check ready-for-swap> | <check
-    registrar-recovered> | <check restored-data-serves> | <check same-server> | <check script-reachable> | <check
-    server-kept-data> | <check service-answers> | <check store-writable> | <check subtree-as-backup> | <check
-    survives-reboot> | <check tasks-kept> | <check tasks-survive> | <check version-reads-data> | <check
-    zookeeper-at-rest> | <check zookeeper-quorum> | object
+    iam-restored> | <check kafka-in-sync> | <check machine-has-files> | <check machine-is-empty> | <check
+    marathon-answers> | <check marathon-connected> | <check marathon-knows-tasks> | <check marathon-recovered> | <check
+    masters-can-lead> | <check masters-can-start> | <check member-can-stop> | <check member-has-settings> | <check
+    member-has-snapshot> | <check member-is-filled> | <check members-can-start> | <check members-can-upgrade> | <check
+    members-ready> | <check members-serve> | <check no-deployments> | <check no-running-step> | <check node-is-well> |
+    <check old-masters-silent> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check
+    others-are-well> | <check others-can-fill> | <check overlay-subnets> | <check plans-complete> | <check
+    ready-for-swap> | <check registrar-recovered> | <check restored-data-serves> | <check same-server> | <check
+    script-reachable> | <check server-can-stop> | <check server-has-joined> | <check server-kept-data> | <check
+    servers-can-elect> | <check servers-have-lists> | <check servers-in-sync> | <check service-answers> | <check
+    store-writable> | <check subtree-as-backup> | <check survives-reboot> | <check tasks-kept> | <check tasks-survive> |
+    <check version-reads-data> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -1628,22 +1829,24 @@
 <step>:
   .: object
   .action: <action activate-agent> | <action add-settings> | <action cancel-deployment> | <action configure-member> |
-    <action copy-backup> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> | <action
-    destroy-volumes> | <action discard-uploads> | <action drain-agent> | <action free-disk> | <action generate-bundle> |
-    <action give-zookeeper-unit> | <action hold-master> | <action install-node> | <action keep-config> | <action
+    <action copy-backup> | <action copy-installation> | <action copy-stopped> | <action deactivate-agent> | <action
+    delete-service-znodes> | <action destroy-volumes> | <action discard-uploads> | <action drain-agent> | <action
+    edit-cluster-file> | <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action
+    hold-master> | <action install-node> | <action install-zookeeper> | <action keep-config> | <action
     lay-empty-zookeeper> | <action lay-etcd-image> | <action lay-log-image> | <action lay-survivor-data> | <action
     lay-zookeeper-image> | <action mark-agent-gone> | <action prepare-data-folders> | <action protect-served-files> |
     <action put-app> | <action put-data-in-place> | <action put-group> | <action put-job> | <action reboot-node> |
-    <action rehearse-member> | <action rehearse-node> | <action release-services> | <action reload-iam> | <action
-    remove-app> | <action remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> |
-    <action remove-named-backup> | <action remove-settings> | <action reset-cluster-id> | <action restart-calico> |
-    <action restart-member> | <action restart-node> | <action restore-etcd-v2-keys> | <action restore-exhibitor-tls> |
-    <action restore-iam> | <action restore-master-files> | <action restore-subtree> | <action return-to-version> |
-    <action run-command> | <action run-hook> | <action run-install-command> | <action save-iam> | <action
-    save-master-data> | <action scale-app> | <action serve-bundle> | <action sign-backup> | <action stage-archive> |
-    <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> | <action
-    swap-data> | <action switch-programs> | <action take-backup> | <action take-second-backup> | <action unreserve> |
-    <action upgrade-node> | <action write-master-list> | object
+    <action reconfig> | <action rehearse-member> | <action rehearse-node> | <action release-services> | <action
+    reload-iam> | <action remove-app> | <action remove-backup> | <action remove-group> | <action remove-job> | <action
+    remove-leftover> | <action remove-named-backup> | <action remove-settings> | <action reset-cluster-id> | <action
+    restart-calico> | <action restart-member> | <action restart-node> | <action restore-etcd-v2-keys> | <action
+    restore-exhibitor-tls> | <action restore-iam> | <action restore-master-files> | <action restore-subtree> | <action
+    retire-server> | <action return-to-version> | <action run-command> | <action run-hook> | <action
+    run-install-command> | <action save-iam> | <action save-master-data> | <action scale-app> | <action serve-bundle> |
+    <action set-server-list> | <action sign-backup> | <action stage-archive> | <action start-after-swap> | <action
+    start-again> | <action start-beside> | <action stop-for-swap> | <action swap-data> | <action switch-programs> |
+    <action take-backup> | <action take-second-backup> | <action unreserve> | <action upgrade-node> | <action
+    write-master-list> | object
   .action.do: string
   .id: string
   .isHook: boolean
@@ -3014,6 +3217,42 @@ node activate:
   .warnings[]: object
   .warnings[].error: string
   .warnings[].part: string
+node add:
+  .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].lostId: string
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
+  .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
+  .secondBackup: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 node configure:
   .: <plan> | object
   .behind: array
@@ -3185,6 +3424,78 @@ node maintain:
   .warnings[].error: string
   .warnings[].part: string
 node reinstall:
+  .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].lostId: string
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
+  .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
+  .secondBackup: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
+node remove:
+  .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].lostId: string
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
+  .hosts: array
+  .hosts[]: object
+  .hosts[].changes: string
+  .hosts[].node: string
+  .hosts[].rebooted: boolean
+  .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
+  .secondBackup: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
+node replace:
   .: <plan> | object
   .behind: array
   .behind[]: object
