@@ -45,7 +45,9 @@ export async function installServer(layout: Layout, host: LabHost, hosts: readon
     `mkdir -p ${folders}`,
     `chown ${user}: ${folders}`,
     // Debian's myid is a sentence, with which even a standalone server does not start.
-    ...(hosts.length > 1 || isPackaged(layout) ? [write(`${dataDir}/myid`, String(hosts.indexOf(host) + 1))] : []),
+    ...(hosts.length > 1 || isPackaged(layout)
+      ? [write(`${dataDir}/myid`, String(hosts.findIndex(({ name }) => name === host.name) + 1))]
+      : []),
     // The server rewrites both files.
     ...(layout.dynamic
       ? [write(`${conf}/zoo.cfg.dynamic`, ...memberLines(layout, hosts)), `chown -R ${user}: ${conf}/`]

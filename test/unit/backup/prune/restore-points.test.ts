@@ -26,6 +26,7 @@ test.each<[string, Night, string]>([
   ['through the API', { way: 'api' }, 'newest that restores ZooKeeper as a whole'],
   ['without a majority', { noMajority: true }, 'newest that restores ZooKeeper as a whole without a doubt'],
   ['without IAM', { lacks: ['iam-database'] }, 'newest that restores the IAM database'],
+  ['without the cluster file', { lacks: ['cluster-file'] }, 'newest that has cluster-file'],
   ['with few apps', { apps: 1 }, 'which is much smaller'],
 ])('backups %s do not push out the last one that has more', async (_, night, because) => {
   const { take, ctx, prune } = nightlyStore({ last: 1 })
