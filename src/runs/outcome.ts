@@ -251,7 +251,8 @@ function describeNodeStates(state: RunState): string {
   const { plan, rollings } = state
   const data = describeSwapOutcome(state)
   if (data) return data
-  if (getRunbookTraits(plan).holdsServices) return describeDoneSteps(state)
+  const { holdsServices, changesMembers } = getRunbookTraits(plan)
+  if (holdsServices || changesMembers) return describeDoneSteps(state)
   const parts = listRollingParts(plan)
   const sentences = parts.flatMap(({ id, title }) => {
     const lanes = [...(rollings.get(id)?.lanes ?? [])]
