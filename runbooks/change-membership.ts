@@ -13,7 +13,7 @@ import {
   listOutgoingVoters,
   listRunning,
   type MembershipMove,
-} from '../src/plan/facts/membership-order.ts'
+} from '../src/plan/facts/membership-moves.ts'
 import { isVoter, listNames } from '../src/plan/facts/server-list.ts'
 import type { InstallationCopy, MemberEdit, ServerList } from '../src/plan/membership-actions.ts'
 import { type Note, toNoteFields } from '../src/plan/notes.ts'

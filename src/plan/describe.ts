@@ -1,11 +1,10 @@
 // Describes an action in the text of a plan.
 
-import { basename, dirname } from 'node:path/posix'
 import { formatShortList } from '../base/text/format.ts'
 import type { Action, ActionOf, PinnedBackupObject, ZnodeEdits } from './actions.ts'
-import { formatServerList } from './facts/server-list.ts'
 import { formatTimeLimit } from './format-time-limit.ts'
 import type { PinnedArchive } from './member-actions.ts'
+import { formatServerList } from './server-lines.ts'
 
 /** A line of a description. Only `--verbose` shows a `detail`. */
 type Line = string | { readonly detail: string }
@@ -57,9 +56,9 @@ function listLines(action: Action): readonly Line[] {
         ...action.changes.map(({ key, to }) => detail(to === null ? `remove ${key}` : `set ${key}=${to}`)),
       ]
     case 'copy-installation':
-      return [...Map.groupBy([...action.copy.files, ...action.copy.unitFiles], path => dirname(path))].map(
-        ([folder, paths]) => `${folder}: ${paths.map(path => basename(path)).join(', ')}`,
-      )
+      return [
+        ...Map.groupBy([...action.copy.files, ...action.copy.unitFiles], path => path.replace(/\/[^/]*$/, '')),
+      ].map(([folder, paths]) => `${folder}: ${paths.map(path => path.slice(folder.length + 1)).join(', ')}`)
     case 'set-server-list':
       return formatServerList(action.list).map(detail)
     case 'reconfig':

@@ -164,6 +164,7 @@ test('no two files need each other, not even for a type', () => {
 
 /** Where only a mistake in our own code can end: what went wrong outside is `OperationError`, which an operator can read. */
 const ownMistakes = [
+  'runbooks/change-membership.ts',
   'src/backup/objects/object-source.ts',
   'src/cli/operator-error.ts',
   'src/cluster/config/time-limits.ts',

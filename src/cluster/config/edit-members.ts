@@ -32,8 +32,10 @@ export function applyMemberEdit(
 
 export function parseMembers(text: string): readonly EnsembleMember[] {
   const result = parseClusterFile(text)
-  if ('file' in result) return result.file.members ?? []
-  throw new OperationError(result.findings.map(({ path, says }) => `${path} ${says}`).join('; '))
+  if ('findings' in result)
+    throw new OperationError(result.findings.map(({ path, says }) => `${path} ${says}`).join('; '))
+  const { members = [] } = result.file
+  return members
 }
 
 /** @throws OperationError if the file is written in a way that this can't edit */

@@ -12,18 +12,11 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { mastersCanLeadCheck } from '../../../cluster/gates/masters-can-lead.ts'
 import { checkMembersHaveSameData } from '../../../cluster/gates/members-agree.ts'
 import { parseZooCfg, parseZooCfgServers } from '../../../formats/zookeeper/zoo-cfg.ts'
-import {
-  describeServerRoles,
-  formatServerList,
-  haveSameRoles,
-  isQuorum,
-  isVoter,
-  keepsQuorumWithout,
-  listNames,
-} from '../../../plan/facts/server-list.ts'
+import { isQuorum, isVoter, keepsQuorumWithout, listNames } from '../../../plan/facts/server-list.ts'
 import { findQuorumProblem, type ZookeeperMemberStatus } from '../../../plan/facts/zookeeper-members.ts'
 import type { ServerList } from '../../../plan/membership-actions.ts'
 import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
+import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { explainProblem, membersServeCheck } from '../checks.ts'
 import { isServing, type MemberWithRole, maxElectionSeconds, sortMembersByRole } from '../order.ts'

@@ -8,8 +8,8 @@ import {
   parseZooCfgServers,
   type ZooSettings,
 } from '../../../formats/zookeeper/zoo-cfg.ts'
-import { formatGroupKeys, formatServerLine, formatServerList } from '../../../plan/facts/server-list.ts'
 import type { ServerList } from '../../../plan/membership-actions.ts'
+import { formatGroupKeys, formatServerLine, formatServerList } from '../../../plan/server-lines.ts'
 
 const listKeyPattern = /^(server|group|weight)\.\d+$/
 

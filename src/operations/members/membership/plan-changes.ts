@@ -15,16 +15,11 @@ import { canChangeListByRestarts, countsUnlistedFollowers } from '../../../clust
 import { isWildcardAddress } from '../../../formats/zookeeper/zoo-cfg.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import {
-  causesOutage,
-  getListAfter,
-  type Membership,
-  type MembershipChange,
-  orderMembershipChanges,
-} from '../../../plan/facts/membership-order.ts'
-import { formatHost, formatServerList, hasGroups, listNames, listVoters } from '../../../plan/facts/server-list.ts'
+import { causesOutage, type Membership } from '../../../plan/facts/membership-moves.ts'
+import { listNames } from '../../../plan/facts/server-list.ts'
 import type { ServerList } from '../../../plan/membership-actions.ts'
 import { changeNote, getNoteText, lossNote, type Note, stopNote } from '../../../plan/notes.ts'
+import { formatHost, formatServerList, hasGroups, listVoters } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { createRiskAcceptanceChecker } from '../../upgrade/risks.ts'
 import { prepareClusterFileEdits } from '../cluster-file.ts'
@@ -32,6 +27,7 @@ import { describeRoles } from '../order.ts'
 import { planEnsembleBackupParts } from '../plan-upgrade.ts'
 import { describeLeftOutTrials } from '../trial/check.ts'
 import { assertServerIsDead, describeClients } from './leaving-server.ts'
+import { getListAfter, type MembershipChange, orderMembershipChanges } from './safe-order.ts'
 import type { EnsembleSurvey } from './survey.ts'
 
 export interface MembershipFlags {
@@ -95,7 +91,7 @@ export async function planChanges(
     },
   )
   const accept = createRiskAcceptanceChecker(flags, userName)
-  const standalone = ctx.file.members?.find(({ id }) => id === undefined)?.name
+  const standalone = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
   const options = {
     cluster: ctx.file.cluster,
     timeouts: getGateTimeouts(ctx.file),

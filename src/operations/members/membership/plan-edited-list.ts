@@ -14,23 +14,22 @@ import {
 import { compareWithMember, type ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
+import { doQuorumsOverlap, maxVoters } from '../../../plan/facts/server-list.ts'
+import type { ListedServer, MemberEdit, ServerList } from '../../../plan/membership-actions.ts'
+import { getNoteText } from '../../../plan/notes.ts'
 import {
   describeServerRoles,
-  doQuorumsOverlap,
   formatServerLine,
   hasGroups,
   haveSameRoles,
   listVoters,
-  maxVoters,
-} from '../../../plan/facts/server-list.ts'
-import type { ListedServer, MemberEdit, ServerList } from '../../../plan/membership-actions.ts'
-import { getNoteText } from '../../../plan/notes.ts'
+} from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { isServing, sortMembersByRole } from '../order.ts'
 import { identifyMachine, resolveOnMember } from './new-machine.ts'
 import { describeListEdits, type MembershipFlags, planChanges } from './plan-changes.ts'
 import { fetchRunningList } from './reconfig.ts'
-import { nameServers, surveyEnsemble, toListedServer } from './survey.ts'
+import { nameServerLines, surveyEnsemble, toListedServer } from './survey.ts'
 
 /** Returns undefined if the server does not tell, as before 3.5. */
 const findRunningList = (ctx: ClusterContext, node: NodeName): Promise<readonly ZooCfgServer[] | undefined> =>
@@ -96,18 +95,18 @@ export async function planEditedList(
   )
   const getRunning = (node: NodeName, known: ServerList): ServerList => {
     const lines = runningLists.get(node)
-    return lines ? nameServers(lines, known) : fileList
+    return lines ? nameServerLines(lines, known) : fileList
   }
-  for (const [node] of stayers) assertSafeInOneRound(getRunning(node, fileList), nameServers(servers, fileList))
+  for (const [node] of stayers) assertSafeInOneRound(getRunning(node, fileList), nameServerLines(servers, fileList))
 
   const joiners = await Promise.all(
     servers.filter(line => !keptLines.includes(line)).map(line => findStartedServer(ctx, line, servers, survey.donor)),
   )
   const known = [...fileList, ...joiners.map(({ server }) => server)]
-  const list = nameServers(servers, known)
+  const list = nameServerLines(servers, known)
   const listsByNode = new Map<NodeName, readonly ServerList[]>([
     ...[...survey.setups].map(
-      ([node, setup]) => [node, [getRunning(node, known), nameServers(setup.servers, known)]] as const,
+      ([node, setup]) => [node, [getRunning(node, known), nameServerLines(setup.servers, known)]] as const,
     ),
     ...joiners.map(({ server }) => [server.name, [list]] as const),
   ])

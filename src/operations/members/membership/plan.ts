@@ -11,10 +11,9 @@ import { listKnownServers } from '../../../cluster/ensemble/identity.ts'
 import { getRunsFolder, listRuns } from '../../../engine/runs.ts'
 import type { ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
-import type { MembershipChange } from '../../../plan/facts/membership-order.ts'
-import { listVoters } from '../../../plan/facts/server-list.ts'
 import type { ListedServer, MemberEdit, ServerList } from '../../../plan/membership-actions.ts'
 import { getRunbookTraits } from '../../../plan/runbooks.ts'
+import { listVoters } from '../../../plan/server-lines.ts'
 import { listTopLevelSteps, type NodeName } from '../../../plan/types.ts'
 import { resolveNodeSelection } from '../../nodes/choose-nodes.ts'
 import { parseInstallCommand, readInstallSecrets } from '../upgrade-request.ts'
@@ -22,7 +21,8 @@ import { inspectDonor } from './install.ts'
 import { identifyMachine, planNewMachine, resolveOnMember } from './new-machine.ts'
 import { type MembershipFlags, planChanges } from './plan-changes.ts'
 import { mayReconfig } from './reconfig.ts'
-import { type EnsembleSurvey, moveServer, nameServers, surveyEnsemble } from './survey.ts'
+import type { MembershipChange } from './safe-order.ts'
+import { type EnsembleSurvey, moveServer, nameServerLines, surveyEnsemble } from './survey.ts'
 
 export interface MembershipRequest extends MembershipFlags {
   /** The hosts that join. With `remove`, the one that takes its place, which may be the member itself. */
@@ -67,7 +67,10 @@ export async function planMembershipChange(
   )
   // An edit by hand may wait for a restart, so each server may also run with the list of the cluster file.
   const listsByNode = new Map(
-    [...setups].map(([node, { servers }]) => [node, servers.length > 0 ? [list, nameServers(servers, list)] : [list]]),
+    [...setups].map(([node, { servers }]) => [
+      node,
+      servers.length > 0 ? [list, nameServerLines(servers, list)] : [list],
+    ]),
   )
   const change = {
     title: describeChange(joinerNames, leavers, ctx.file.cluster.name),
@@ -91,8 +94,8 @@ function describeChange(joiners: readonly NodeName[], leavers: readonly NodeName
   return `Replace ${removed} of ${cluster} with ${added === removed ? 'an empty machine' : added}`
 }
 
-const findMemberName = ({ file }: ClusterContext, alias: string): NodeName | undefined =>
-  file.members?.find(({ name, address, host, knownAs = [] }) => [name, address, host, ...knownAs].includes(alias))?.name
+const findMemberName = ({ file: { members = [] } }: ClusterContext, alias: string): NodeName | undefined =>
+  members.find(({ name, address, host, knownAs = [] }) => [name, address, host, ...knownAs].includes(alias))?.name
 
 async function findJoiners(
   ctx: ClusterContext,

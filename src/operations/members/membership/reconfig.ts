@@ -12,7 +12,7 @@ import {
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { withBatchClient } from '../../../cluster/discovery/zookeeper-batch-client.ts'
 import { parseZooCfg, parseZooCfgServers, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
-import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/facts/server-list.ts'
+import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 const configPath = '/zookeeper/config'

@@ -8,7 +8,7 @@ import { probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { inspectMember } from '../../../cluster/ensemble/installation.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
-import { describeServerRoles, formatServerList } from '../../../plan/facts/server-list.ts'
+import { describeServerRoles, formatServerList } from '../../../plan/server-lines.ts'
 import { readSettingsFile } from '../configure/settings-on-disk.ts'
 import { sortMembersByRole } from '../order.ts'
 import { buildEditSettingsScript, getServerVariables } from '../server-scripts.ts'

@@ -8,8 +8,8 @@ import { assertSudoIsOn, getEnsembleMember } from '../../../cluster/context/ense
 import { refuseIfSettingsChanged } from '../../../cluster/discovery/changed-settings.ts'
 import type { ZookeeperSetup } from '../../../cluster/ensemble/installation.ts'
 import { isLoopbackHost, isWildcardAddress, type ZooCfgServer } from '../../../formats/zookeeper/zoo-cfg.ts'
-import { haveSameRoles } from '../../../plan/facts/server-list.ts'
 import type { ListedServer, ServerList } from '../../../plan/membership-actions.ts'
+import { haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from '../order.ts'
 
@@ -88,7 +88,7 @@ export const moveServer = (server: ListedServer, host: string): ListedServer => 
 })
 
 /** Names the lines of a server's list, and gives them the hosts under which the others know them. */
-export const nameServers = (servers: readonly ZooCfgServer[], knownServers: ServerList): ServerList =>
+export const nameServerLines = (servers: readonly ZooCfgServer[], knownServers: ServerList): ServerList =>
   servers.map(line => {
     const { name = line.host, host = line.host } = knownServers.find(({ id }) => id === line.id) ?? {}
     return toListedServer(name, { ...line, host })

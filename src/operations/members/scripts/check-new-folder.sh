@@ -16,7 +16,7 @@ real=$(readlink -f "$existing/")
 if findServer "$config" && ! { [ -w "/proc/$pid/root$real" ] && [ "/proc/$pid/root$real" -ef "$real" ]; }; then
   echo "is read-only or hidden for the server's unit"
 fi
-case $pattern$(systemctl show -p PIDFile "$unit" 2>/dev/null) in
+case $pattern$(systemctl show "$unit" 2>/dev/null | grep ^PIDFile=) in
   snapshot*="$old"/*) echo "would get the pid file, which $unit expects in $old; remove its PIDFile" ;;
 esac
 neededKib=$(du -sk "$old/version-2/" | cut -f 1)

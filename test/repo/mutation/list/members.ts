@@ -227,7 +227,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'membership/overlap',
     rule: 'Restarts never mix lists whose quorums can be apart.',
-    file: 'src/plan/facts/membership-order.ts',
+    file: 'src/operations/members/membership/safe-order.ts',
     find: 'candidate.every(isSafe)',
     replace: 'candidate',
     tests: [`${folder}/membership/order.test.ts`],
@@ -235,7 +235,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'membership/unlisted-followers',
     rule: 'No leader of 3.4 counts a follower that makes a second quorum.',
-    file: 'src/plan/facts/membership-order.ts',
+    file: 'src/operations/members/membership/safe-order.ts',
     find: 'before.countsUnlisted ? followers : []',
     replace: '[]',
     tests: [`${folder}/membership/order.test.ts`],
@@ -243,7 +243,7 @@ export const memberMutations: readonly Mutation[] = [
   {
     name: 'membership/unused-id',
     rule: "An empty machine does not vote with a dead server's id.",
-    file: 'src/plan/facts/membership-order.ts',
+    file: 'src/operations/members/membership/safe-order.ts',
     find: ', id: change.unusedId',
     replace: '',
     tests: [`${folder}/membership/order.test.ts`],

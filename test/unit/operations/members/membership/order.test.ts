@@ -6,13 +6,14 @@ import { DcosctlError } from '../../../../../src/base/errors.ts'
 import { getGateTimeouts } from '../../../../../src/cluster/config/time-limits.ts'
 import { findDuplicatePartIds } from '../../../../../src/engine/plan-parts.ts'
 import {
-  causesOutage,
   getListAfter,
   type MembershipChange,
   orderMembershipChanges,
-} from '../../../../../src/plan/facts/membership-order.ts'
-import { isQuorum, listNames, listVoters } from '../../../../../src/plan/facts/server-list.ts'
+} from '../../../../../src/operations/members/membership/safe-order.ts'
+import { causesOutage } from '../../../../../src/plan/facts/membership-moves.ts'
+import { isQuorum, listNames } from '../../../../../src/plan/facts/server-list.ts'
 import type { ListedServer } from '../../../../../src/plan/membership-actions.ts'
+import { listVoters } from '../../../../../src/plan/server-lines.ts'
 import fc from '../../../../utils/fast-check.ts'
 import { fakeEnsemble } from '../../../cluster/ensemble/fake-ensemble.ts'
 import { type ModelStart, playPlan, server } from './quorum-model.ts'

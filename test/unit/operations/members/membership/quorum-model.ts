@@ -78,8 +78,8 @@ export function playPlan(plan: DcosPlan, start: ModelStart, shuffle: <T>(items: 
       const { nodes } = part.check
       writes = writes.map(holders => [...new Set([...holders, ...nodes])].toSorted())
     } else if (part.kind !== 'step') continue
-    else if (part.action.do === 'set-peer-list') lists.set(part.action.node, part.action.list)
-    else if (part.action.do === 'retire-peer') lists.delete(part.action.node)
+    else if (part.action.do === 'set-server-list') lists.set(part.action.node, part.action.list)
+    else if (part.action.do === 'retire-server') lists.delete(part.action.node)
     else if (part.action.do === 'reconfig') {
       // ZooKeeper commits it with a quorum of both lists, and the newer list wins every election.
       for (const name of lists.keys()) lists.set(name, part.action.to)

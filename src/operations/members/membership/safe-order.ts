@@ -1,22 +1,29 @@
 // Finds an order in which the servers of an ensemble can change, so that no two quorums exist and no write is lost.
-// The reasons are in src/operations/members/membership/README.md.
-import { refusedError } from '../../base/errors.ts'
-import { formatFullList } from '../../base/text/format.ts'
-import { suggest } from '../../base/text/suggestion.ts'
-import type { ListedServer, ServerList } from '../membership-actions.ts'
-import type { NodeName } from '../types.ts'
+// The reasons are in README.md.
+
+import { refusedError } from '../../../base/errors.ts'
+import { formatFullList } from '../../../base/text/format.ts'
+import { suggest } from '../../../base/text/suggestion.ts'
+import {
+  applyMove,
+  listLeaderLists,
+  listRunning,
+  type Membership,
+  type MembershipMove,
+  type Move,
+} from '../../../plan/facts/membership-moves.ts'
 import {
   doQuorumsOverlap,
-  haveSameRoles,
   isQuorum,
   isVoter,
-  keepsQuorumWithout,
   listNames,
-  listVoters,
   maxVoters,
   withoutServer,
   withServer,
-} from './server-list.ts'
+} from '../../../plan/facts/server-list.ts'
+import type { ListedServer, ServerList } from '../../../plan/membership-actions.ts'
+import { listVoters } from '../../../plan/server-lines.ts'
+import type { NodeName } from '../../../plan/types.ts'
 
 export type MembershipChange =
   | { readonly kind: 'add'; readonly server: ListedServer }
@@ -26,56 +33,6 @@ export type MembershipChange =
   /** The operator has edited the files, and started the new servers. */
   | { readonly kind: 'apply'; readonly list: ServerList }
 
-/**
- * `start`: empty machines start with the list. `restart`: servers get it one at a time. `reconfig`: ZooKeeper gives it
- * to all. `retire`: servers leave for good.
- */
-interface Move {
-  readonly kind: 'start' | 'restart' | 'reconfig' | 'retire'
-  readonly nodes: readonly NodeName[]
-  readonly list: ServerList
-}
-
-export interface MembershipMove extends Move {
-  readonly before: Membership
-}
-
-export interface Membership {
-  /** All members, dead ones too. */
-  readonly list: ServerList
-  /** The servers that run, each with the lists that it may have in memory or on its disk. */
-  readonly listsByNode: ReadonlyMap<NodeName, readonly ServerList[]>
-  readonly canReconfig: boolean
-  /** True if a leader counts followers that its list lacks, as in 3.4. */
-  readonly countsUnlisted: boolean
-}
-
-export const listRunning = ({ listsByNode }: Membership): readonly NodeName[] => [...listsByNode.keys()]
-
-export function applyMove(state: Membership, { kind, nodes, list }: Move): Membership {
-  const listsByNode = new Map(state.listsByNode)
-  for (const node of nodes) {
-    if (kind === 'retire') listsByNode.delete(node)
-    else listsByNode.set(node, [list])
-  }
-  return { ...state, listsByNode }
-}
-
-/** Returns each list that a server may have during the move, once. */
-export function listListsDuring({ before, list }: MembershipMove): readonly ServerList[] {
-  const lists = [list, ...[...before.listsByNode.values()].flat()]
-  return lists.filter((candidate, index) => lists.findIndex(other => haveSameRoles(other, candidate)) === index)
-}
-
-/** Returns the lists with which a server could lead during the move. An observer never does. */
-export function listLeaderLists(move: MembershipMove): readonly ServerList[] {
-  const states = [move.before, applyMove(move.before, move)]
-  const lists = states.flatMap(({ listsByNode }) =>
-    [...listsByNode].flatMap(([node, ownLists]) => ownLists.filter(list => isVoter(list, node))),
-  )
-  return listListsDuring(move).filter(list => lists.some(leaderList => haveSameRoles(leaderList, list)))
-}
-
 function isSafe(move: MembershipMove): boolean {
   if (move.kind !== 'restart') return true
   const { before, nodes, list } = move
@@ -84,16 +41,6 @@ function isSafe(move: MembershipMove): boolean {
   )
   return doQuorumsOverlap(listLeaderLists(move), before.countsUnlisted ? followers : [])
 }
-
-/** Returns the servers that must not lead when the restarts begin, since nobody follows a leader that its list lacks. */
-export const listOutgoingVoters = ({ before, list }: MembershipMove): readonly NodeName[] =>
-  listRunning(before).filter(node => isVoter(before.list, node) && !isVoter(list, node))
-
-export const causesOutage = (move: MembershipMove): boolean =>
-  move.kind === 'restart' &&
-  [...listOutgoingVoters(move), ...move.nodes].some(
-    node => !keepsQuorumWithout(listLeaderLists(move), listRunning(move.before), node),
-  )
 
 function addStates(start: Membership, moves: readonly Move[]): readonly MembershipMove[] {
   return moves
