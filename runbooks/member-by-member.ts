@@ -7,7 +7,7 @@ import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { MemberTrial } from '../src/plan/member-actions.ts'
 import type { MemberEdit } from '../src/plan/membership-actions.ts'
-import { type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
+import { changeNote, type Note, stopNote, toNoteFields } from '../src/plan/notes.ts'
 import {
   type AcceptedRisk,
   type Gate,
@@ -194,6 +194,8 @@ export const buildMemberRolloutNotes = ({ withoutUnit, accepted, repairs }: Memb
     withoutUnit.length > 0 &&
       `ZooKeeper on ${formatFullList(withoutUnit)} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot.`,
   )
+
+export const configManagementNote = changeNote('If Ansible or Puppet writes zoo.cfg, make the change there too.')
 
 export const rolloutOrderTitle = 'one at a time: observers, followers, the leader last'
 

@@ -14,6 +14,7 @@ import {
   buildCommonMemberPlanFields,
   buildMemberRollout,
   buildMemberRolloutNotes,
+  configManagementNote,
   type InstallCommand,
   type MemberRolloutOptions,
   type MemberWork,
@@ -67,7 +68,12 @@ export function buildEnsembleUpgradePlan(
     ...buildCommonMemberPlanFields(options),
     runbook: 'upgrade-ensemble',
     title: `Upgrade ${describeVersionStep(options)}`,
-    ...toNoteFields([...options.notes, ...options.warnings, ...buildMemberRolloutNotes(options)]),
+    ...toNoteFields([
+      ...options.notes,
+      ...options.warnings,
+      ...(members.some(({ lines }) => lines.length > 0) ? [configManagementNote] : []),
+      ...buildMemberRolloutNotes(options),
+    ]),
     ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),

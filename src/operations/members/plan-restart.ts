@@ -15,6 +15,7 @@ import { hasQuorumWithout } from '../../plan/facts/quorum.ts'
 import { type Note, wayBackNote } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../upgrade/risks.ts'
+import { describeEditedSettings } from './edited-settings.ts'
 import { describeRoles, isDown, isServing, sortMembersByRole } from './order.ts'
 import { readServerTraits } from './server-traits.ts'
 import { describeLeftOutTrials } from './trial/check.ts'
@@ -106,6 +107,7 @@ export async function planMemberRestart(
   const orderedNodes = members.map(({ node }) => node)
   const notes = [
     `Reason: ${flags.reason}`,
+    ...(await describeEditedSettings(ctx, servingNodes)),
     describeRoles(members),
     ...(await describeLeftOutTrials(ctx, servingNodes)),
     ...(install ? await describeInstallCommand(ctx, servingNodes) : []),

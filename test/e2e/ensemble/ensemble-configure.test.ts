@@ -99,4 +99,14 @@ describe.for([
     await expectRounds(ensemble, counter, version)
     expect(await type(0, ['backup'])).toBe('')
   })
+
+  test('the plan of a restart shows an edit by hand, also after a backup has seen it', async () => {
+    await type(0, ['backup'])
+    await onAll(`sed -i s/initLimit=10/initLimit=20/ ${home}/conf/zoo.cfg`)
+    await type(0, ['backup'])
+
+    expect(await type(0, ['node', 'restart', '--members', '--plan'])).toContain(
+      'since zk1, zk2 and zk3 started: initLimit in zoo.cfg is 20, was 10.',
+    )
+  })
 })

@@ -3,9 +3,9 @@
 # first write on; but it writes an epoch or a snapshot when it joins. Before the sudo password may be sent, its open
 # files can't be seen.
 : "${pid?}" "${clientPort?}" "${dataLogDir?}" "${config?}" "${dynamicConfig?}"
+. ./servers.sh
 port=$(printf %04X "$clientPort") logs=$dataLogDir/version-2
-start=@$(sed 's/.*) //' "/proc/$pid/stat" | LC_ALL=C awk -v now="$(date +%s.%N)" -v tick="$(getconf CLK_TCK)" \
-  '{ ticks = $20; getline <"/proc/uptime"; printf "%.2f", now - $1 + ticks / tick }')
+start=@$(printStartTime "$pid")
 isOld() { [ -n "$(find "$1" -maxdepth 0 ! -newerct "$start")" ] && [ -n "$(find -L "$1" -maxdepth 0 ! -newerct "$start")" ]; }
 isOld "$config" && isOld "$dynamicConfig" && exit
 open=$(find "/proc/$pid/fd" -type l -printf '%l\n' | grep .)

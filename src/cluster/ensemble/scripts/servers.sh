@@ -17,3 +17,9 @@ findServer() {
   done
   return 1
 }
+
+# printStartTime PID: in seconds.
+printStartTime() {
+  sed 's/.*) //' "/proc/$1/stat" | LC_ALL=C awk -v now="$(date +%s.%N)" -v tick="$(getconf CLK_TCK)" \
+    '{ ticks = $20; getline <"/proc/uptime"; printf "%.2f", now - $1 + ticks / tick }'
+}

@@ -103,10 +103,12 @@ export async function planChanges(
     ...leavers.map(node => describeLeaver(ctx, node, unreachableNodes.includes(node))),
   ]
   const notes = omitFalse<Note>(
-    ...risks.flatMap(({ name, text, suggestions }) => [
-      lossNote(`${text} This needs --accept ${name}.`),
-      ...suggestions.map(String),
-    ]),
+    ...risks.map(({ name, text }) => lossNote(`${text} This needs --accept ${name}.`)),
+    ...deadLeavers.map(node =>
+      changeNote(
+        `An empty machine at the address of ${node} would need no new list: \`dcosctl node replace ${node}\`.`,
+      ),
+    ),
     ...describeListEdits(start.list, list),
     ...followUps,
     ...newMachines.map(
