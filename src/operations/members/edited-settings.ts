@@ -5,7 +5,7 @@ import { formatFullList, formatShortList } from '../../base/text/format.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../cluster/context/ensemble-kind.ts'
 import { fetchNodeRecord, readNodeRecords } from '../../cluster/discovery/node-records.ts'
-import { compareNodeFacts } from '../../cluster/host/fact-changes.ts'
+import { compareNodeFacts, describeFactChange } from '../../cluster/host/fact-changes.ts'
 import { changeNote, type Note } from '../../plan/notes.ts'
 import type { NodeName } from '../../plan/types.ts'
 
@@ -21,9 +21,7 @@ async function describeEdit(ctx: ClusterContext, node: NodeName): Promise<string
   if (!oldRecord) return 'this host has no record of the old values'
   const { facts, keyId } = await fetchNodeRecord(ctx, node)
   const changes = compareNodeFacts(oldRecord.facts, facts, { isPeer: false, hasSameKey: oldRecord.keyId === keyId })
-  const texts = changes
-    .filter(({ kind }) => kind === 'setting')
-    .map(({ name, before, after }) => `${name} is ${after ?? 'not set'}, was ${before ?? 'not set'}`)
+  const texts = changes.filter(({ kind }) => kind === 'setting').map(change => describeFactChange(change, undefined))
   return formatShortList(texts, '; ')
 }
 

@@ -106,7 +106,7 @@ describe.for([
     await type(0, ['backup'])
 
     expect(await type(0, ['node', 'restart', '--members', '--plan'])).toContain(
-      'since zk1, zk2 and zk3 started: initLimit in zoo.cfg is 20, was 10.',
+      'since zk1, zk2 and zk3 started: initLimit in zoo.cfg: 20, was 10.',
     )
   })
 })

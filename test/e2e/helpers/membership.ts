@@ -33,7 +33,7 @@ export async function openMembershipScene(hostCount: number, members: string, la
   ])
   /** `@zk4` is that host's address. */
   const toArguments = (line: string, ...more: readonly string[]) => [
-    ...line.replaceAll(/@(\w+)/g, (_, name) => lab.node(name).address).split(' '),
+    ...line.replaceAll(/\B@(\w+)/g, (_, name) => lab.node(name).address).split(' '),
     ...more,
     ...(/^node .*(?<!--plan)$/.test(line) ? ['--reason', 'a test', '--confirm', 'lab'] : []),
   ]

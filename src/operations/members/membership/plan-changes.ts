@@ -100,7 +100,7 @@ export async function planChanges(
   }
   const followUps = [
     ...describeNewList(ctx, start.list, list),
-    ...leavers.map(node => describeLeaver(ctx, node, unreachableNodes.includes(node))),
+    ...[...new Set(leavers.map(node => describeLeaver(ctx, node, unreachableNodes.includes(node))))].map(changeNote),
   ]
   const notes = omitFalse<Note>(
     ...risks.map(({ name, text }) => lossNote(`${text} This needs --accept ${name}.`)),
@@ -164,11 +164,9 @@ function describeNewList(ctx: ClusterContext, oldList: ServerList, newList: Serv
   ).map(changeNote)
 }
 
-function describeLeaver(ctx: ClusterContext, node: NodeName, isUnreachable: boolean): Note {
+function describeLeaver(ctx: ClusterContext, node: NodeName, isUnreachable: boolean): string {
   const { dataDir, unit = 'ZooKeeper' } = getEnsembleMember(ctx, node)
-  return changeNote(
-    isUnreachable
-      ? `${node} can't be reached. Keep it off: if it comes back, stop and disable ${unit} there at once, and remove ${dataDir}/myid.`
-      : `${node} keeps its data in ${dataDir}. Its myid is renamed, so that it can't start.`,
-  )
+  return isUnreachable
+    ? `${node} can't be reached. Keep it off: if it comes back, stop and disable ${unit} there at once, and remove ${dataDir}/myid.`
+    : `A removed server keeps its data in ${dataDir}. Its myid is renamed, so that it can't start.`
 }
