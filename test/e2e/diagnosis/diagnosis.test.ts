@@ -12,7 +12,7 @@ import { optional, unless } from '../../utils/needs.ts'
 import { openSite, succeeds } from '../helpers/ensemble-site.ts'
 import { agentsOf, leadersOf, mastersOf, onNode, swapTakes, versionOn } from '../helpers/lab-cluster.ts'
 import { type Operator, operatorOf } from '../helpers/operator.ts'
-import { dormantOutages, laterOutages, type Outage, outages } from '../helpers/outages.ts'
+import { dormantOutages, laterOutages, maintenanceOfAgent, type Outage, outages } from '../helpers/outages.ts'
 
 const noLab = labUnavailable({ s3: false })
 const long = { timeout: 900_000 }
@@ -24,8 +24,10 @@ async function type(operator: Operator, command: string) {
 }
 
 /** The cluster itself needs some seconds to notice a fault. */
+const untilNoticed = { timeout: 60_000, interval: 1000 }
+
 const expectStatus = (operator: Operator, says: RegExp) =>
-  expect.poll(async () => (await type(operator, 'status')).top, { timeout: 60_000, interval: 1000 }).toMatch(says)
+  expect.poll(async () => (await type(operator, 'status')).top, untilNoticed).toMatch(says)
 
 const untilNoCause = (operator: Operator) =>
   until(
@@ -89,6 +91,25 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
     }),
   )
 
+  async function leaveAgentInMaintenance(): Promise<void> {
+    const expectAgents = (says: string) =>
+      expect
+        .poll(async () => (await type(operator, 'status')).stdout.replaceAll(/\s+/g, ' '), untilNoticed)
+        .toContain(`Agents ${says}`)
+
+    await onNode(lab, 'm1', maintenanceOfAgent.begin, 60)
+    try {
+      await expectAgents("1 active; a2 in maintenance, until Mesos' /machine/up")
+      await untilNoCause(operator)
+    } finally {
+      await onNode(lab, 'm1', maintenanceOfAgent.end, 60)
+      await untilNoCause(operator)
+    }
+    await expectAgents('2 active')
+  }
+
+  test('an agent that was left down after its maintenance is named, and is no cause', long, leaveAgentInMaintenance)
+
   test.each(laterOutages)('$name', long, outage => diagnose(outage))
 
   test('the password of the SSH user has expired: that is said once', long, async () => {
@@ -115,20 +136,20 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
       await onEach(marathon.on, marathon.plant)
       await onEach(agent.on, agent.plant)
 
+      /** Returns the override that `run show` offers, since the pause has no room for it. */
       async function expectPause(command: string, { says, on, repair }: Outage): Promise<string> {
         const { stderr } = await type(operator, command)
         const pause = stderr.slice(stderr.indexOf('Stopped:'))
         expect(pause.split('\n')[0], stderr).toMatch(says)
         expect(pause).toMatch(/Try this:\n(?![^\n]*run resume).*dcosctl run resume/s)
         expect((await type(operator, 'status')).top).toMatch(says)
+        const details = (await type(operator, 'run show')).stdout.replaceAll(/\s+/g, ' ')
         await onEach(on, repair)
         await untilNoCause(operator)
-        return pause
+        return /\* ([^*]*): dcosctl run resume --override/.exec(details)?.[1] ?? details
       }
 
-      expect(await expectPause('upgrade --confirm lab', marathon)).not.toContain('endangers the quorum')
-      // The pause has no room for its override.
-      expect(await succeeds(operator, 'run', 'show')).not.toMatch(/endangers\s+the\s+quorum/)
+      expect(await expectPause('upgrade --confirm lab', marathon)).toBe('or continue although the check fails')
       // An installation gives ZooKeeper its files back, so this one has to strike between two.
       await onEach(zookeeper.on, `${zookeeper.plant}; systemctl restart --no-block ${zookeeper.unit}`)
       await expectStatus(operator, zookeeper.says)
@@ -138,6 +159,8 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
   )
 
   test.each(outages)('beside the paused upgrade: $name', long, outage => diagnose(outage))
+
+  test('beside the paused upgrade: an agent was left down after its maintenance', long, leaveAgentInMaintenance)
 
   test('after the upgrade there is no cause', long, async () => {
     expect(await type(operator, 'run resume')).toMatchObject({ exit: 0 })

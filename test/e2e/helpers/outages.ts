@@ -110,16 +110,15 @@ export const outages: readonly Outage[] = [
     repair: `rm ${dnsDropIns}/x.conf; systemctl daemon-reload; systemctl restart dcos-net`,
     says: /dcos-net on m2 fails each time it starts \(exit 2.*no\/such.config/,
   },
-  {
-    name: 'an agent was left down after its maintenance',
-    on: ['m1'],
-    plant: `${maintain}
-      post maintenance/schedule '{"windows":[{"machine_ids":'"$a2"',"unavailability":{"start":{"nanoseconds":1}}}]}'
-      post machine/down "$a2"`,
-    repair: `${maintain}; post machine/up "$a2"`,
-    says: /The Mesos agent on a2 .*Machine is `DOWN`/,
-  },
 ]
+
+/** Somebody has asked for this state, so it is no cause. `status` shows it among the agents. */
+export const maintenanceOfAgent = {
+  begin: `${maintain}
+    post maintenance/schedule '{"windows":[{"machine_ids":'"$a2"',"unavailability":{"start":{"nanoseconds":1}}}]}'
+    post machine/down "$a2"`,
+  end: `${maintain}; post machine/up "$a2"`,
+}
 
 const detectIp = '/opt/mesosphere/bin/detect_ip'
 const agentDropIns = '/etc/systemd/system/dcos-mesos-slave.service.d'
