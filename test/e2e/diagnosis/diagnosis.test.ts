@@ -154,7 +154,12 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
       await onEach(zookeeper.on, `${zookeeper.plant}; systemctl restart --no-block ${zookeeper.unit}`)
       await expectStatus(operator, zookeeper.says)
       expect(await expectPause('run resume', zookeeper)).toContain('endangers the quorum')
-      await expectPause('run resume', agent)
+      // A gate finds this one while the agent still runs, so it strikes only after an override.
+      expect(await type(operator, 'run resume')).toMatchObject({
+        exit: 20,
+        stderr: expect.stringMatching(/on a1 would not start again: .*old-job\.1\/runs\/latest is damaged/),
+      })
+      await expectPause('run resume --override agents/a1/attributes-kept --reason test', agent)
     },
   )
 
