@@ -32,7 +32,7 @@ export function buildStatusBlocks(
 ): readonly StatusPageBlock[] {
   // A paused run takes several lines, and after clues they would push the suggestions out of sight.
   const isBelow = ({ id }: DiagnosedCause) => id === activeRunCauseId && listClues(causes).length > 0
-  const blocks = [
+  return [
     shrinkableBlock(formatCauseLines(causes.filter(cause => !isBelow(cause)))),
     ...suggestionBlocks(next),
     shrinkableBlock(formatCauseLines(causes.filter(isBelow))),
@@ -42,14 +42,17 @@ export function buildStatusBlocks(
     fixedBlock(['']),
     ...sections.map(([name, paragraphs]) => shrinkableBlock(formatLabeledParagraph(name, paragraphs))),
   ]
-  return blocks.map(({ lines, minLines }) => ({
-    lines: lines.flatMap(line => wrapWithoutBreakingCommand(line)),
-    minLines,
-  }))
 }
 
-const fixedBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, minLines: lines.length })
-const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({ lines, minLines: Math.min(1, lines.length) })
+function fixedBlock(longLines: readonly string[]): StatusPageBlock {
+  const lines = longLines.flatMap(line => wrapWithoutBreakingCommand(line))
+  return { lines, minLines: longLines.length }
+}
+
+const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({
+  ...fixedBlock(lines),
+  minLines: Math.min(1, lines.length),
+})
 
 /** Formats suggestions the same way as errors do, so that people recognize them. */
 const suggestionBlocks = (suggestions: readonly Suggestion[]): readonly StatusPageBlock[] =>

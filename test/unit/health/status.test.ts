@@ -3,6 +3,7 @@
 
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
+import { suggest } from '../../../src/base/text/suggestion.ts'
 import { runHealthChecks, selectHealthChecks } from '../../../src/health/check.ts'
 import type { ClusterStatus } from '../../../src/health/cluster-status.ts'
 import { toStatusJson } from '../../../src/health/json.ts'
@@ -342,4 +343,10 @@ test('a standby Marathon that is down is a cause and stops an upgrade, but does 
   expect(checks.filter(({ healthy }) => !healthy)).toMatchObject([{ id: 'marathon-connected', severity: 'warning' }])
   expect((await getClusterStatus(fake.ctx, now)).causes).toMatchObject([{ nodes: ['m3'] }])
   expect(await gateChecks[gate.ask](gate, fake.ctx, new AbortController().signal)).toMatchObject({ well: false })
+})
+
+test('a command that is wider than the page stays on one line, so that it can be copied', () => {
+  const forget = suggest`if a1 is gone:  dcosctl agent forget ${'0'.repeat(40)} --accept agent-may-return --reason '…'`
+
+  expect(formatStatusPage({ ...well, next: [forget] }, now)).toContain(`  * if a1 is gone:\n      ${forget.command}\n`)
 })
