@@ -35,6 +35,9 @@ export function describeStop(
 export const suggestsRollback = (suggestion: Suggestion): boolean =>
   getSuggestedArgs(suggestion).slice(0, 3).join(' ') === 'dcosctl run rollback'
 
+const suggestsHold = (suggestion: Suggestion): boolean =>
+  getSuggestedArgs(suggestion).slice(0, 3).join(' ') === 'dcosctl run hold'
+
 /**
  * Chooses the likeliest steps for a paused run: the repairs, the resume, and then other ways on.
  * @param seeAll takes the place of the resume if not all repairs fit before it
@@ -42,7 +45,9 @@ export const suggestsRollback = (suggestion: Suggestion): boolean =>
 export function chooseNextSteps(suggestions: readonly Suggestion[], seeAll: Suggestion): readonly Suggestion[] {
   const resumeIndex = suggestions.findIndex(suggestion => suggestsCommand(suggestion, shell`dcosctl run resume`))
   const beforeResume = resumeIndex === -1 ? suggestions : suggestions.slice(0, resumeIndex)
-  const repairs = beforeResume.length > 1 ? beforeResume.filter(step => !pointsToCheck(step)) : beforeResume
+  const candidates = beforeResume.length > 1 ? beforeResume.filter(step => !pointsToCheck(step)) : beforeResume
+  // A hold repairs nothing, so it must not take the place of the resume.
+  const repairs = candidates.length < maxNextSteps ? candidates : candidates.filter(step => !suggestsHold(step))
   if (suggestions.length > maxNextSteps && repairs.length >= maxNextSteps)
     return [...repairs.slice(0, maxNextSteps - 1), seeAll]
   const waysOn = suggestions.slice(beforeResume.length)

@@ -282,6 +282,17 @@ describe('the screen of a paused run', () => {
     expect(error.next).toHaveLength(5)
   })
 
+  test('says how to resume after the repair of an absent agent, and not only how to give that agent up', () => {
+    const error = pausedFor('gate', { remedy: 'start a1', absent: [{ node: 'a1', id: 'S1' }] })
+
+    expect(stepsOf(error)).toEqual([
+      'start a1',
+      expect.stringContaining('dcosctl agent forget S1'),
+      'then continue:  dcosctl run resume',
+    ])
+    expect(error.next.map(String)).toContainEqual(expect.stringContaining('dcosctl run hold a1'))
+  })
+
   test('never says to resume after half of a repair', () => {
     expect(stepsOf(pausedFor('step', { stillRuns: ['look', 'stop it', 'start it'] }))).toEqual([
       'look',
