@@ -168,7 +168,15 @@ describe('with real Mesos', unless(noLab ?? (bestMesos() === 'real' ? undefined 
   test('beside the paused upgrade: an agent was left down after its maintenance', long, leaveAgentInMaintenance)
 
   test('after the upgrade there is no cause', long, async () => {
-    expect(await type(operator, 'run resume')).toMatchObject({ exit: 0 })
+    const { exit, stderr } = await type(operator, 'run resume')
+    // If Marathon had placed tasks on a2, its maintenance has ended them during the run.
+    if (exit !== 0) {
+      expect(stderr).toMatch(/^Found: Mesos has lost \d tasks?: .* \(TASK_UNKNOWN\)\.$/m)
+      // None was left for the upgrade to end.
+      const journal = JSON.stringify(await operator.journalOf(/^Run (\S+)\. /m.exec(stderr)?.[1]))
+      expect(journal).toMatch(/"part":"agents\/a2\/tasks-survive"[^}]*"0 tasks will keep running"/)
+      await succeeds(operator, 'run', 'resume', '--override', 'agents/a2/tasks-kept', '--reason', 'its maintenance')
+    }
 
     expect(await versionOn(lab, 'a2')).toBe('2.2.1')
     expect(JSON.parse((await type(operator, 'status --json')).stdout).causes).toEqual([])
