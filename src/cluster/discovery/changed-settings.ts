@@ -26,14 +26,14 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   const summary = [...Map.groupBy(changes, ({ difference }) => difference)]
     .map(([message, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${message}`)
     .join('; ')
-  const applyHint = firstChange.setup?.pendingEdit
-    ? suggest`to move the data, undo the edit, and see:  dcosctl node configure --members --set dataDir=PATH --plan`
-    : suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
+  const applyHint = suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
   const renewHint = prefixSuggestion(
     `if the change is meant, ${firstChange.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
     suggestRenewingMembers(firstChange.member),
   )
-  return { summary, suggestions: [applyHint, renewHint, `or undo the edit of ${firstChange.setup?.config}`] }
+  const undoHint = `or undo the edit of ${firstChange.setup?.config}`
+  if (!firstChange.setup?.pendingEdit) return { summary, suggestions: [applyHint, renewHint, undoHint] }
+  return { summary, suggestions: [renewHint, `${undoHint}; \`dcosctl node configure\` can move the data for you`] }
 }
 
 export const formatChangedSettings = ({ summary }: ChangedSettings): string =>
