@@ -10,13 +10,21 @@ export async function pollUntil<T>(
   query: () => Promise<T>,
   isDone: (result: T) => boolean,
   onRetry: (result: T, secondsLeft: number) => void = () => {},
+  getPauseMs: (attempt: number) => number = () => 1000,
 ): Promise<T> {
   const deadline = performance.now() + timeoutSeconds * 1000
-  for (;;) {
+  for (let attempt = 0; ; attempt++) {
     const result = await query()
     const remainingMs = deadline - performance.now()
     if (isDone(result) || remainingMs < 0) return result
     onRetry(result, Math.ceil(remainingMs / 1000))
-    await pause(1000)
+    await pause(getPauseMs(attempt))
   }
 }
+
+/** Like `pollUntil`, but asks four times a second at first. For a cheap question on which a whole rollout waits. */
+export const pollEagerlyUntil = <T>(
+  timeoutSeconds: number,
+  query: () => Promise<T>,
+  isDone: (result: T) => boolean,
+): Promise<T> => pollUntil(timeoutSeconds, query, isDone, undefined, attempt => (attempt < 40 ? 250 : 1000))

@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises'
 import { DcosctlError, errorMessage, OperationError } from '../../base/errors.ts'
-import { pollUntil } from '../../base/poll.ts'
+import { pollEagerlyUntil, pollUntil } from '../../base/poll.ts'
 import { readScript, withVariables } from '../../base/shell/script.ts'
 import { getNodeStepState, removeNodeStep, startNodeStep } from '../../clients/ssh/node-step.ts'
 import { type ActionHandler, type ClusterContext, listMasterNames } from '../../cluster/context/cluster-context.ts'
@@ -110,7 +110,7 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
     await waitForBoot(action, bootId, ctx, stepContext)
     // Mesos may not have noticed the boot, so a run that is stopped here would leave an agent down unseen.
     if (!listMasterNames(ctx).includes(node))
-      await pollUntil(
+      await pollEagerlyUntil(
         agentStartSeconds,
         () => doesAgentAnswer(ctx, node),
         answers => answers || stepContext.signal.aborted,
@@ -156,7 +156,7 @@ async function waitForBoot(
       return { problem: 'systemd has refused it.', isFinal: true }
     return { problem: 'It has not gone down.', isFinal: false }
   }
-  const { problem, isFinal } = await pollUntil(
+  const { problem, isFinal } = await pollEagerlyUntil(
     timeLimit,
     () => query().catch(error => ({ problem: errorMessage(error), isFinal: false })),
     ({ isFinal }) => isFinal || stepContext.signal.aborted,
