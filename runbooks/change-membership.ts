@@ -88,8 +88,13 @@ function buildInstallStage({ node, copy, install }: NewMachine, options: Members
   const { donor, timeouts } = options
   const filesCheck = { ask: 'machine-has-files', node, paths: copy.requiredFiles } as const
   return stage(`install-${node}`, `Set up ${node}`, [
-    emptyGate(node, options),
-    ...(install ? [step('install', 'Install ZooKeeper', { do: 'install-zookeeper', node, ...install })] : []),
+    ...(install
+      ? [
+          emptyGate('unused', { node }, options),
+          step('install', 'Install ZooKeeper', { do: 'install-zookeeper', node, ...install }),
+        ]
+      : []),
+    emptyGate('empty', { node }, options),
     step('copy', `Copy the installation of ${donor}`, { do: 'copy-installation', node, donor, copy }),
     ...omitFalse(
       copy.requiredFiles.length > 0 &&
@@ -107,7 +112,7 @@ const stageBuilders: Record<
     const title = isVoter(list, node) ? `Start ${node}` : `Let ${node} fetch the data, without a vote`
     return [
       stage(id, title, [
-        emptyGate(node, options),
+        emptyGate('empty', { node, list }, options),
         step('start', `Start ${node}`, { do: 'set-server-list', node, list, donor: options.donor }),
         canElectGate(nodes, list, options),
         ...(isVoter(list, node)
@@ -153,7 +158,7 @@ const stageBuilders: Record<
 
 /** No gate stands before the rollout, since a resume would ask it again while the lists differ. */
 function buildRestartStages(id: string, move: MembershipMove, options: MembershipOptions): Stages {
-  const { list, before } = move
+  const { list, before, isPromotion } = move
   const { timeouts } = options
   const nodes = listRunning(before)
   const restartParts = (node: NodeName, restart: Step<Action>, newList: ServerList) => [
@@ -183,8 +188,6 @@ function buildRestartStages(id: string, move: MembershipMove, options: Membershi
   const lanes = move.nodes.map(node =>
     lane(node, restartParts(node, step('restart', `Restart ${node}`, { do: 'set-server-list', node, list }), list)),
   )
-  // A new voter goes alone, and may have to wait for the others.
-  const isPromotion = move.nodes.length === 1 && listNames(list).filter(node => nodes.includes(node)).length > 2
   const syncedNodes = nodes.filter(node => move.nodes.includes(node) || hasSameRole(move, node))
   return [
     ...handOverStages,
@@ -208,10 +211,19 @@ function editSteps(node: NodeName, { edits }: MembershipOptions): readonly Step<
   return edit ? [editClusterFileStep(node, edit)] : []
 }
 
-const emptyGate = (node: NodeName, { timeouts }: MembershipOptions): Gate<Check> =>
+const emptyGate = (
+  id: string,
+  machine: { readonly node: NodeName; readonly list?: ServerList },
+  { timeouts }: MembershipOptions,
+): Gate<Check> =>
   forbidOverride(
     'Its data could replace that of the ensemble.',
-    gate('empty', `${node} has no data`, { ask: 'machine-is-empty', node }, { ...timeouts.cluster, steady: 0 }),
+    gate(
+      id,
+      `${machine.node} has no data`,
+      { ask: 'machine-is-empty', ...machine },
+      { ...timeouts.cluster, steady: 0 },
+    ),
   )
 
 const listsGate = (

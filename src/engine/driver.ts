@@ -1,6 +1,6 @@
 // Executes a run in this process: journals its events and tracks when it must stop.
 import { errorMessage } from '../base/errors.ts'
-import type { ActionData, PartId } from '../plan/types.ts'
+import { type ActionData, listActions, type PartId } from '../plan/types.ts'
 import { JournalWriteError } from './errors.ts'
 import type { RunEvent, RunProgressEvent, RunStopReason } from './events.ts'
 import { visitPlan } from './plan-parts.ts'
@@ -104,18 +104,12 @@ export function createStepContext(
     repairs,
     token: ports.hold.token,
     finished: () => finishedActions(state),
-    planned: () => plannedActions(state),
+    planned: () => listActions(state.plan),
     recordName: name => record({ event: 'step-named', part, name }),
     nameOf: step => state.names.get(step),
     signal,
     log: (text, level) => emit({ event: 'said', part, text, ...(level === 'warning' && { isWarning: true }) }),
   }
-}
-
-function plannedActions({ plan }: RunState): readonly ActionData[] {
-  const actions: ActionData[] = []
-  visitPlan(plan, { step: ({ action }) => void actions.push(action) })
-  return actions
 }
 
 function finishedActions({ plan, steps }: RunState): readonly ActionData[] {

@@ -2,26 +2,19 @@
 // returned.
 import type { Action } from './actions.ts'
 import type { DcosPlan } from './dcos-plan.ts'
-import type { PlanCommandLineOptions, PlanPart } from './types.ts'
+import { listActions, type PlanCommandLineOptions } from './types.ts'
 
 type Restore = Extract<PlanCommandLineOptions, { command: 'restore' }>
 
 /** Returns the candidate options, or none if the plan does nothing or was made by another command. */
 export function inferPlanCommandLineOptions({ madeFrom, stages }: DcosPlan): readonly PlanCommandLineOptions[] {
   if (madeFrom) return [madeFrom]
-  const actions = stages.flatMap(({ parts }) => parts.flatMap(actionsIn))
+  const actions = listActions({ stages })
   for (const action of actions) {
     const options = optionsFor(action, actions)
     if (options.length > 0) return options
   }
   return []
-}
-
-function actionsIn(part: PlanPart<Action>): readonly Action[] {
-  if (part.kind === 'gate') return []
-  if (part.kind === 'step') return [part.action]
-  if (part.kind === 'during') return [part.open, ...part.parts, part.close].flatMap(actionsIn)
-  return part.lanes.flatMap(({ parts }) => parts.flatMap(actionsIn))
 }
 
 const modes = ['merge', 'overwrite', 'mirror'] as const

@@ -27,7 +27,7 @@ export type HostVersions = Immutable<z.infer<typeof hostVersionsSchema>>
 export const maintenanceActionSchemas = [
   /** Runs the operator's command as root on a node of DC/OS. A master's ZooKeeper is stopped meanwhile. */
   z.strictObject({ do: z.literal('run-command'), node, command: installCommandSchema, timeLimit: seconds }),
-  /** Reboots the host once, and waits until it has booted anew. */
+  /** Reboots the host once, and waits until it has a new boot id. */
   z.strictObject({ do: z.literal('reboot-node'), node, onlyIfNeeded: z.boolean(), timeLimit: seconds }),
   /** Runs a hook on the control host. The command is read from the cluster file, so that no plan can bring one. */
   z.strictObject({ do: z.literal('run-hook'), node, hook: z.enum(['beforeNode', 'afterNode']) }),

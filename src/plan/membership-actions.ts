@@ -62,7 +62,7 @@ export const membershipActionSchemas = [
     timeLimit: z.int().min(1),
   }),
   z.strictObject({ do: z.literal('copy-installation'), node, donor: node, copy: installationCopySchema }),
-  /** Writes the server's list and its myid, and starts it anew. With `donor`, this is its first start. */
+  /** Writes the server's list and its myid, and restarts it. With `donor`, this is its first start. */
   z.strictObject({
     do: z.literal('set-server-list'),
     node,
@@ -84,8 +84,8 @@ export const membershipActionSchemas = [
 ] as const
 
 export const membershipCheckSchemas = [
-  /** It has no ZooKeeper data, and runs no server. */
-  z.strictObject({ ask: z.literal('machine-is-empty'), node }),
+  /** It has no ZooKeeper data, and runs no server. `list` is the one that the next step starts it with. */
+  z.strictObject({ ask: z.literal('machine-is-empty'), node, list: list.exactOptional() }),
   z.strictObject({ ask: z.literal('machine-has-files'), node, paths: z.array(nodePathSchema) }),
   /** They reach each other at the addresses and ports of the list. */
   z.strictObject({ ask: z.literal('servers-can-elect'), nodes, list }),

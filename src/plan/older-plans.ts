@@ -3,7 +3,7 @@ import { z } from 'zod'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import { getRunbookTraits } from './runbooks.ts'
-import type { Gate, LanePart, Plan, PlanPart, Step } from './types.ts'
+import { flattenPart, type Gate, type LanePart, type Plan, type PlanPart, type Step } from './types.ts'
 
 // Redeclared to avoid an import cycle: dcos-plan.ts needs this file to read a plan.
 type DcosPlan = Plan<Action, Check>
@@ -52,21 +52,16 @@ export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPl
 
 /** Returns the actions and checks that occur anywhere in the plan. */
 export const listActionAndCheckNames = ({ stages }: DcosPlan): ReadonlySet<PartName> =>
-  new Set(stages.flatMap(({ parts }) => parts.flatMap(flatten)).map(getName))
+  new Set(stages.flatMap(({ parts }) => parts.flatMap(flattenPart)).map(getName))
 
 const getName = (part: Step<Action> | Gate<Check>): PartName => (part.kind === 'step' ? part.action.do : part.check.ask)
-
-function flatten(part: DcosPart): readonly (Step<Action> | Gate<Check>)[] {
-  if (part.kind === 'rolling') return part.lanes.flatMap(({ parts }) => parts.flatMap(flatten))
-  return part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]
-}
 
 /**
  * Returns true if a stage or `rolling` had steps and now has none. It was then added as a whole, so its gates are
  * dropped too.
  */
 function losesAllSteps(oldParts: readonly DcosPart[], newParts: readonly DcosPart[]): boolean {
-  const hasSteps = (parts: readonly DcosPart[]) => parts.flatMap(flatten).some(({ kind }) => kind === 'step')
+  const hasSteps = (parts: readonly DcosPart[]) => parts.flatMap(flattenPart).some(({ kind }) => kind === 'step')
   return hasSteps(oldParts) && !hasSteps(newParts)
 }
 

@@ -12,7 +12,7 @@ import { formatTimeLimit } from './format-time-limit.ts'
 import { getNoteText } from './notes.ts'
 import { collapseNameRanges } from './ranges.ts'
 import { formatPlanSummary } from './summary.ts'
-import type { Gate, Lane, LanePart, PlanPart, RollingPart, Stage } from './types.ts'
+import { flattenPart, type Gate, type Lane, type LanePart, type RollingPart, type Stage } from './types.ts'
 
 /** @param isVerbose adds each check with its time limit, digests, the objects of a backup, and the estimate's basis */
 export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: boolean }): string {
@@ -38,7 +38,7 @@ const section = (title: string, texts: readonly string[] = []): readonly string[
   texts.length === 0 ? [] : [title, ...texts.flatMap(bullet), '']
 
 function stageLines({ title, parts }: Stage<Action, Check>, number: number, isVerbose: boolean): readonly string[] {
-  const gates = isVerbose ? 0 : parts.flatMap(listGates).length
+  const gates = isVerbose ? 0 : parts.flatMap(flattenPart).filter(({ kind }) => kind === 'gate').length
   return [
     ...wrapText(
       `${number}. ${title}${gates > 0 ? ` (${formatCount(gates, 'check')})` : ''}`,
@@ -50,12 +50,6 @@ function stageLines({ title, parts }: Stage<Action, Check>, number: number, isVe
     ),
     ...(isVerbose ? [''] : []),
   ]
-}
-
-function listGates(part: PlanPart): readonly Gate[] {
-  if (part.kind === 'rolling') return part.lanes.flatMap(({ parts }) => parts.flatMap(listGates))
-  if (part.kind === 'during') return part.parts.flatMap(listGates)
-  return part.kind === 'gate' ? [part] : []
 }
 
 function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVerbose: boolean): readonly string[] {

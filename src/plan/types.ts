@@ -239,6 +239,27 @@ export const listTopLevelParts = <A extends ActionData, C extends CheckData>({
 export const listTopLevelSteps = <A extends ActionData>(plan: Plan<A>): readonly Step<A>[] =>
   listTopLevelParts(plan).filter(part => part.kind === 'step')
 
+/** Returns the steps and gates of a part at any depth, in the order of the plan. */
+export function flattenPart<A extends ActionData, C extends CheckData>(
+  part: PlanPart<A, C>,
+): readonly (Step<A> | Gate<C>)[] {
+  if (part.kind === 'rolling') return part.lanes.flatMap(({ parts }) => parts.flatMap(flattenPart))
+  return part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]
+}
+
+export const listSteps = <A extends ActionData>(plan: Pick<Plan<A>, 'stages'>): readonly Step<A>[] =>
+  listTopLevelParts(plan)
+    .flatMap(flattenPart)
+    .filter(part => part.kind === 'step')
+
+export const listActions = <A extends ActionData>(plan: Pick<Plan<A>, 'stages'>): readonly A[] =>
+  listSteps(plan).map(({ action }) => action)
+
+export const listChecks = <C extends CheckData>(plan: Pick<Plan<ActionData, C>, 'stages'>): readonly C[] =>
+  listTopLevelParts(plan)
+    .flatMap(flattenPart)
+    .flatMap(part => (part.kind === 'gate' ? [part.check] : []))
+
 export const storedSuggestionSchema = z.string().transform(parseStoredSuggestion)
 
 export const checkVerdictSchema = z.object({

@@ -226,7 +226,7 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   },
 }
 
-const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
+export const sampleChecks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
   'survives-reboot': { ask: 'survives-reboot', nodes: ['m1'] },
   'docker-supported': { ask: 'docker-supported', node: 'a1', version: '2.2.1', before: { Docker: '19.03.13' } },
   'host-changes': { ask: 'host-changes', node: 'a1', before: { kernel: '3.10.0' } },
@@ -359,7 +359,7 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
 }
 
 export const everyAction: readonly Action[] = Object.values(actions)
-export const everyCheck: readonly Check[] = Object.values(checks)
+export const everyCheck: readonly Check[] = Object.values(sampleChecks)
 
 const patience = { within: 60, every: 5, steady: 0 }
 

@@ -9,7 +9,6 @@ import {
   ScriptFailedError,
   StaleFencingTokenError,
 } from '../../clients/ssh/errors.ts'
-import type { Host } from '../../clients/ssh/host.ts'
 import {
   type EndedStep,
   followNodeStep,
@@ -60,6 +59,20 @@ export async function probeNodeScriptState(
   return other ? { state: 'unclear', ...describeConflictingStep(node, name, other) } : step
 }
 
+/**
+ * Returns true if this attempt only has to follow its script, so that nothing needs to be prepared for it.
+ * @throws StepInDoubtError while another script runs there, whose files the preparation could replace
+ */
+export async function hasScriptStarted(
+  ctx: ClusterContext,
+  node: NodeName,
+  stepContext: StepContext,
+): Promise<boolean> {
+  const step = await probeNodeScriptState(ctx, node, stepContext)
+  if (step.state === 'unclear') throw new StepInDoubtError(step.unclear, { stillRuns: step.stillRuns })
+  return hasStarted(step)
+}
+
 interface NodeScript {
   readonly node: NodeName
   readonly script: string
@@ -103,7 +116,7 @@ export async function runOrReattachNodeScript(
       const { unclear, stillRuns } = describeConflictingStep(node, name, error.atWork)
       throw new StepInDoubtError(unclear, { stillRuns, cause: error })
     }
-    if (error instanceof ScriptFailedError && !(await hasStarted(await getHost(), name))) throw error
+    if (error instanceof ScriptFailedError && !hasStarted(await getNodeStepState(await getHost(), name))) throw error
     const message = `${node} can't be reached, and its ${label} may still be running there: ${errorMessage(error)}`
     throw new StepInDoubtError(`${message}. \`dcosctl run resume\` checks again`, { cause: error })
   }
@@ -157,8 +170,7 @@ function watchSilence(
   }
 }
 
-const hasStarted = async (host: Host, name: StepName): Promise<boolean> =>
-  !['absent', 'claimed'].includes((await getNodeStepState(host, name)).state)
+const hasStarted = ({ state }: NodeStepState): boolean => state !== 'absent' && state !== 'claimed'
 
 /**
  * Describes another script that is still running: an earlier attempt that we lost contact with, or one from an

@@ -95,7 +95,7 @@ export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): re
 const listRunning = (survey: ElectionSurvey, { masters, services }: ElectionScope, service: ElectedService) =>
   masters.filter(node => services.includes(service) && isRunning(survey, node, service))
 
-/** A server looks up a name again only when it connects anew. */
+/** A server looks up a name again only when it reconnects. */
 function findWrongNames(survey: ElectionSurvey, scope: ElectionScope): readonly ElectionProblem[] {
   const running = listRunning(survey, scope, 'zookeeper')
   const wrongNames = survey.connections.flatMap(connection => {

@@ -29,7 +29,7 @@ export const listElectedServices = ({ file }: ClusterContext): readonly ElectedS
     { service: 'mesos', needs: 'mesos' },
   ]).map(({ service }) => service)
 
-/** A connection that is opened anew after an election. */
+/** A connection that is reopened after an election. */
 export interface NeededConnection extends ProbeTarget {
   readonly from: NodeName
   readonly to: NodeName

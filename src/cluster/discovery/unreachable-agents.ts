@@ -8,7 +8,7 @@ import { fetchRegistry, parseRegistry } from '../../clients/mesos/registry.ts'
 import { getRunsFolder, listRuns } from '../../engine/runs.ts'
 import type { UnreachableOrGoneAgent } from '../../formats/replicated-log/registry.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
-import type { NodeName } from '../../plan/types.ts'
+import { listChecks, type NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import type { Manifest } from '../../store/manifest.ts'
@@ -141,10 +141,9 @@ const plannedAgents = z.object({
 /** Returns agent addresses by id, from the journals of upgrades, restarts and drains that ran on this workstation. */
 async function findAgentHostsInJournals({ file }: ClusterContext): Promise<AddressesById> {
   const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
-  const parts = runs.flatMap(run => ('state' in run ? run.state.plan.stages.flatMap(stage => stage.parts) : []))
-  const gates = parts.flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
-  const knownAgents = gates.flatMap(part => {
-    const plan = part.kind === 'gate' ? plannedAgents.safeParse(part.check).data : undefined
+  const checks = runs.flatMap(run => ('state' in run ? listChecks(run.state.plan) : []))
+  const knownAgents = checks.flatMap(check => {
+    const plan = plannedAgents.safeParse(check).data
     return plan ? [...plan.baseline.agents, ...plan.baseline.otherAgents] : []
   })
   return new Map(knownAgents.map(({ id, address }) => [id, address]))

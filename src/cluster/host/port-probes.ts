@@ -1,3 +1,4 @@
+import { readScript } from '../../base/shell/script.ts'
 import { parseKeyValues } from '../dcos/key-values.ts'
 import { type FirewallRules, isRejectedByFirewall, parseFirewallRules } from './firewall-rules.ts'
 
@@ -7,6 +8,8 @@ export interface ProbeTarget {
   /** Is sent before the connection is closed, to a server that would otherwise log a warning. */
   readonly greeting?: string
 }
+
+export const probePortsScript = readScript(import.meta, 'scripts/probe-ports.sh')
 
 export const toProbeArgument = ({ host, port, greeting }: ProbeTarget): string =>
   [host, port, ...(greeting ? [greeting] : [])].join('/')
@@ -36,7 +39,7 @@ export interface HostNetwork {
   getOutcome(target: ProbeTarget): 'open' | ProbeFailure | undefined
 }
 
-/** Parses the output of `listeningPortsScript` and `probePortsCommand`, and of `firewallRulesScript` if that has run. */
+/** Parses the output of the functions of scripts/ports.sh. */
 export function parseHostNetwork(address: string, output: string): HostNetwork {
   const { values } = parseKeyValues(output)
   const lastWords = new Map(

@@ -61,7 +61,7 @@ export async function requireWritableFolder(probes: HostProbes, user: string, pa
   return { message: `it ${problem.message}`, fix: words && command ? { words, command } : 'free-space' }
 }
 
-/** Returns what is wrong with a LevelDB, which a running process does not read again. One without files is made anew. */
+/** Returns what is wrong with a LevelDB, which a running process does not read again. One without files is recreated. */
 export function findLevelDbDamage(folder: string, files: ReadonlyMap<string, Uint8Array>): string | undefined {
   try {
     if (files.size > 0) readLevelDb(files)

@@ -23,7 +23,7 @@ export const listAgentsOutOfService = ({
   ),
 ]
 
-/** Compares ids where both are known, since a host that was set up anew is another agent. */
+/** Compares ids where both are known, since a host that was reinstalled is another agent. */
 export const isSameAgent = (
   a: Pick<AgentOutOfService, 'id' | 'hostname'>,
   b: Pick<AgentOutOfService, 'id' | 'hostname'>,

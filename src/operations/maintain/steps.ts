@@ -115,7 +115,7 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
         () => doesAgentAnswer(ctx, node),
         answers => answers || stepContext.signal.aborted,
       )
-    return 'it has booted anew'
+    return 'it has rebooted'
   },
 }
 

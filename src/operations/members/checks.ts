@@ -1,7 +1,6 @@
 // The checks before and after a member of an ensemble is taken down.
 
 import { errorMessage } from '../../base/errors.ts'
-import { pollUntil } from '../../base/poll.ts'
 import { afterAbandoningRun, suggest } from '../../base/text/suggestion.ts'
 import { formatOutputTail } from '../../clients/ssh/errors.ts'
 import { assertNodeCanRunSteps } from '../../clients/ssh/node-step.ts'
@@ -33,7 +32,7 @@ import type { ProgramSwitch } from '../../plan/member-actions.ts'
 import type { CheckVerdict, NodeName } from '../../plan/types.ts'
 import { inspectServer } from './inspect-server.ts'
 import { findDataThatVersionCannotRead } from './old-version-reads.ts'
-import { isServing, maxElectionSeconds, sortMembersByRole } from './order.ts'
+import { fetchRolesAfterElection, isServing } from './order.ts'
 import { buildCheckProgramsScript } from './program-scripts.ts'
 import { buildEditSettingsScript } from './server-scripts.ts'
 import { findVersionStepNeeds } from './version-steps.ts'
@@ -63,14 +62,12 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
   return (await checkMembersHaveSameData(ctx, node, peers, 'restart')) ?? { well: true, saw, wanted }
 }
 
-/** During an election, a healthy member looks like one that is down. There is none unless a quorum of servers runs. */
+/** There is no election unless a quorum of servers runs. */
 async function waitOutElection(ctx: ClusterContext, node: NodeName): Promise<void> {
-  const mayBeElecting = async () => {
-    const members = await sortMembersByRole(ctx, listMasterNames(ctx))
+  await fetchRolesAfterElection(ctx, listMasterNames(ctx), members => {
     const running = members.flatMap(member => (member.role === 'is stopped' ? [] : [member.node]))
     return !members.some(isServing) && running.includes(node) && containsQuorum(listZookeeperVoters(ctx), running)
-  }
-  await pollUntil(maxElectionSeconds, mayBeElecting, isElecting => !isElecting)
+  })
 }
 
 const listServing = (members: readonly ZookeeperMemberStatus[]): readonly NodeName[] =>

@@ -9,12 +9,10 @@ import type { ActionHandler, ClusterContext } from '../../cluster/context/cluste
 import type { ActionOf } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { addNotes, changeNote } from '../../plan/notes.ts'
+import { listActions } from '../../plan/types.ts'
 
-const listFileEdits = ({ stages }: DcosPlan): readonly ActionOf<'edit-cluster-file'>[] =>
-  stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(({ parts }) => parts) : [part]))
-    .flatMap(part => (part.kind === 'step' && part.action.do === 'edit-cluster-file' ? part.action : []))
+const listFileEdits = (plan: DcosPlan): readonly ActionOf<'edit-cluster-file'>[] =>
+  listActions(plan).filter(action => action.do === 'edit-cluster-file')
 
 /** Makes the members whose entries the plan changes reachable, however far it has come. */
 export function addChangingMembers(ctx: ClusterContext, plan: DcosPlan): void {

@@ -43,15 +43,25 @@ export const isDown = ({ role }: MemberWithRole): boolean => role === 'is stoppe
 export const isServing = (member: MemberWithRole): boolean => !isDown(member) && member.role !== "can't be asked"
 
 /** An election takes a few seconds at most. If nobody serves for longer, the member's own gate decides. */
-export const maxElectionSeconds = 10
+const maxElectionSeconds = 10
 
-/** During an election, the next leader looks like a member that is down. */
-const mayBeElecting = (members: readonly MemberWithRole[]): boolean =>
+/** Asks again while `mayBeElecting` holds. During an election, a healthy member looks like one that is down. */
+export const fetchRolesAfterElection = (
+  ctx: ClusterContext,
+  names: readonly NodeName[],
+  mayBeElecting: (members: readonly MemberWithRole[]) => boolean,
+): Promise<readonly MemberWithRole[]> =>
+  pollUntil(
+    maxElectionSeconds,
+    () => sortMembersByRole(ctx, names),
+    members => !mayBeElecting(members),
+  )
+
+const areAllWaiting = (members: readonly MemberWithRole[]): boolean =>
   members.length > 1 && members.every(({ role }) => role === 'does not serve')
 
 export async function chooseNextMember(candidates: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice> {
-  const query = () => sortMembersByRole(ctx, candidates)
-  const [next, ...later] = await pollUntil(maxElectionSeconds, query, members => !mayBeElecting(members))
+  const [next, ...later] = await fetchRolesAfterElection(ctx, candidates, areAllWaiting)
   if (!next) return { wait: 'no member is waiting' }
   return { start: next.node, reason: [next.role, ...later.map(({ node, role }) => `${node} ${role}`)].join('; ') }
 }

@@ -15,8 +15,8 @@ import {
   describeScriptFailure,
   formatLastScriptOutput,
   getNodeStepName,
+  hasScriptStarted,
   probeNodeScript,
-  probeNodeScriptState,
   runNodeScriptOrThrow,
   runOrReattachNodeScript,
 } from '../../cluster/context/node-script.ts'
@@ -52,12 +52,6 @@ export function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart 
   const { config, runAs: user } = getEnsembleMember(ctx, node)
   return { unit, port, user, config: ctx.setupAtLogin?.get(node)?.config ?? config }
 }
-
-export const hasScriptStarted = async (
-  ctx: ClusterContext,
-  node: NodeName,
-  stepContext: StepContext,
-): Promise<boolean> => !['absent', 'claimed'].includes((await probeNodeScriptState(ctx, node, stepContext)).state)
 
 /** Runs a script that stops the server, and notes first how it ran. */
 const runRestartScript: typeof runMaskedScript = async (ctx, script, stepContext, mask) => {

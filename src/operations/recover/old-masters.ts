@@ -4,7 +4,6 @@ import { openBackupObjectPinnedByDigest } from '../../backup/read/open-pinned-ob
 import { pinFirstBackupObjectOfKind } from '../../backup/read/pinned-object.ts'
 import { refusedError } from '../../base/errors.ts'
 import { mapParallel, maxParallelNodes } from '../../base/parallel.ts'
-import { readScript } from '../../base/shell/script.ts'
 import { formatCount, formatFullList } from '../../base/text/format.ts'
 import { mesosMasterPort } from '../../clients/mesos/master.ts'
 import { parseClusterFile } from '../../cluster/config/load.ts'
@@ -16,7 +15,7 @@ import type { MemberList } from '../../cluster/dcos/member-lists.ts'
 import { dcosZookeeperServerSettings } from '../../cluster/dcos/service-data.ts'
 import { runAsRootOnNode } from '../../cluster/discovery/node.ts'
 import type { GateCheck } from '../../cluster/gates/checker.ts'
-import { parseHostNetwork, toProbeArgument } from '../../cluster/host/port-probes.ts'
+import { parseHostNetwork, probePortsScript, toProbeArgument } from '../../cluster/host/port-probes.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { readStreamToBuffer } from '../../store/bytes.ts'
 import { hasObjectKind, type Manifest } from '../../store/manifest.ts'
@@ -98,7 +97,6 @@ async function refuseAnsweringMasters(ctx: ClusterContext, addresses: readonly s
     )
 }
 
-const probeScript = readScript(import.meta, 'scripts/probe-ports.sh')
 const masterPorts = [dcosZookeeperServerSettings.port, mesosMasterPort, ...exhibitorEndpoint.ports]
 
 /** A login finds a master whose services are stopped. The ports find one that only the cluster's network reaches. */
@@ -107,7 +105,7 @@ async function listAnsweringMasters(ctx: ClusterContext, addresses: readonly str
   const targets = addresses.flatMap(host => masterPorts.map(port => ({ host, port })))
   const probe = async (node: string) => {
     const options = { purpose: 'looking for the old masters', args: targets.map(toProbeArgument), timeoutMs: 30_000 }
-    const network = parseHostNetwork(node, await runAsRootOnNode(ctx, node, probeScript, options))
+    const network = parseHostNetwork(node, await runAsRootOnNode(ctx, node, probePortsScript, options))
     return targets.flatMap(target => (network.getOutcome(target) === 'open' ? [target.host] : []))
   }
   const oldCtx = createClusterContext(

@@ -23,7 +23,7 @@ import { StepInDoubtError } from '../../engine/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { createRunName } from '../../engine/runs.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import type { ActionData, PartId } from '../../plan/types.ts'
+import { type ActionData, listActions, type PartId } from '../../plan/types.ts'
 import { runNameSchema } from '../../plan/values.ts'
 import { deleteIncompleteBackup, getBackupFolder } from '../../store/backup-folder.ts'
 import { describeBackupGaps } from '../../store/gaps.ts'
@@ -143,10 +143,8 @@ async function findBackupInStores(places: readonly ClusterContext[], name: strin
  * up.
  */
 async function planFreshBackup(ctx: ClusterContext, { store, encryption }: ActionOf<'take-second-backup'>) {
-  const { stages } = await planBackupByMethod(ctx, { store, encryption, mayLack: true }, {}, whoami().user)
-  const [action] = stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'step' && part.action.do === 'take-backup' ? [part.action] : []))
+  const plan = await planBackupByMethod(ctx, { store, encryption, mayLack: true }, {}, whoami().user)
+  const action = listActions(plan).find(action => action.do === 'take-backup')
   if (!action) throw new OperationError('the plan of a backup has no step that takes it')
   return action
 }

@@ -20,7 +20,7 @@ import {
   taskLossRisk,
   toTaskIds,
 } from '../../plan/facts/tasks.ts'
-import type { AcceptedRisk } from '../../plan/types.ts'
+import { type AcceptedRisk, listChecks } from '../../plan/types.ts'
 import type { AcceptRiskFlagValues } from './risks.ts'
 
 export interface TaskLossFlags extends AcceptRiskFlagValues {
@@ -85,10 +85,7 @@ function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, userNa
 
 function readAcceptance(savedPlan: DcosPlan): Acceptance {
   const risks = savedPlan.accepted.filter(({ what }) => riskNames.includes(what))
-  const checks = (risks.length > 0 ? savedPlan.stages : [])
-    .flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'gate' && part.check.ask === 'tasks-survive' ? [part.check] : []))
+  const checks = risks.length > 0 ? listChecks(savedPlan).filter(check => check.ask === 'tasks-survive') : []
   return {
     risks,
     accepted: new Map(checks.map(({ node, accepted }) => [node, accepted])),

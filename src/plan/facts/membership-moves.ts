@@ -13,6 +13,8 @@ export interface Move {
   readonly kind: 'start' | 'restart' | 'reconfig' | 'retire'
   readonly nodes: readonly NodeName[]
   readonly list: ServerList
+  /** A restart of a new server alone, which may then have to wait for the others to get its list. */
+  readonly isPromotion?: boolean
 }
 
 export interface MembershipMove extends Move {

@@ -31,6 +31,7 @@ describe.for([
     }
     beforeAll(async () => {
       scene = await openMembershipScene(6, 'zk1', { ...layout, settings: [...layout.settings] })
+      await onNode(scene.lab, 'zk1', 'zkcli create /note from-the-single-server')
     })
     afterAll(() => scene?.close())
 
@@ -85,10 +86,14 @@ describe.for([
     })
 
     test('a backup of the single server still restores', async () => {
+      const [, ...survivors] = members
+      await onNode(scene.lab, 'zk1', 'zkcli set /note later')
       const restore = `restore ${scene.operator.runs()[0]} --only zookeeper --confirm`
       const [confirmation] = /lab@zk\d/.exec(await scene.type(10, `${restore} lab`)) ?? []
       await scene.type(0, `${restore} ${confirmation}`)
       await scene.type(0, 'check zookeeper-quorum')
+      for (const name of ['zk1', ...survivors])
+        expect(await onNode(scene.lab, name, 'zkcli get /note')).toContain('from-the-single-server')
     })
   })
 })

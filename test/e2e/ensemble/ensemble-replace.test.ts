@@ -16,6 +16,9 @@ test('the leader is replaced without a lost write, no key is copied, and the old
   onTestFinished(() => scene.close())
   const { lab, first } = scene
   for (const name of first.names) await onNode(lab, name, 'cd /opt/zookeeper; touch lib/own.jks conf/passwords')
+  const leftovers =
+    'mkdir -p /var/lib/zookeeper/version-2; cd /var/lib/zookeeper; echo 1 >myid; echo old >version-2/snapshot.0'
+  await onNode(lab, 'zk4', `id zookeeper || useradd -r zookeeper; ${leftovers}; chown -R zookeeper: .`)
   const leader = await scene.findLeader('zk1 zk2 zk3')
 
   await scene.type(0, `node replace ${leader} --with @zk4 --accept connected-clients`)
@@ -25,6 +28,7 @@ test('the leader is replaced without a lost write, no key is copied, and the old
   expect(await onNode(lab, 'zk4', 'systemctl is-enabled zookeeper; ls -R /opt/zookeeper')).not.toMatch(
     /disabled|jks|passwords/,
   )
+  expect(await onNode(lab, 'zk4', 'cat /var/lib/zookeeper/*.removed')).toMatch(/^1\nold/)
   expect(await onNode(lab, leader, 'systemctl is-enabled zookeeper || ls /var/lib/zookeeper')).toMatch(
     /^disabled\nmyid.removed\nversion-2/,
   )

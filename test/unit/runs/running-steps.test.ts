@@ -1,7 +1,7 @@
 // A step that still runs counts, whichever run started it, and none is followed in silence for ever.
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { startNodeStep } from '../../../src/clients/ssh/node-step.ts'
-import { runOrReattachNodeScript } from '../../../src/cluster/context/node-script.ts'
+import { hasScriptStarted, runOrReattachNodeScript } from '../../../src/cluster/context/node-script.ts'
 import { fetchNodeStatus } from '../../../src/cluster/discovery/node.ts'
 import { invalidateRequestCache } from '../../../src/cluster/discovery/request-cache.ts'
 import { updateAgentsNeedingAttention } from '../../../src/cluster/discovery/watched-agents.ts'
@@ -193,6 +193,12 @@ describe('on an ensemble', () => {
     const { ctx } = await ensembleWithStep()
 
     expect(await findStepsOfLostRun(ctx)).toMatchObject({ steps: [{ node: 'zk1', run: 'old' }], unknown: [] })
+  })
+
+  test('another step does not take it for its own', async () => {
+    const { ctx } = await ensembleWithStep()
+
+    await expect(hasScriptStarted(ctx, 'zk1', contextOf())).rejects.toThrow('No second script was started')
   })
 
   test('status names it as the reason why ZooKeeper is stopped', async () => {

@@ -8,7 +8,7 @@ import { changeNote, type KeyNote, lossNote } from '../../../plan/notes.ts'
 const consequences: readonly (readonly [RegExp, KeyNote])[] = [
   [/^forceSync=no/, lossNote('A power cut can then lose writes that were acknowledged.')],
   [/^autopurge\.\w+=[1-9]/, lossNote('Purging deletes old snapshots and logs, from the restart on.')],
-  [/^reconfigEnabled=true/i, lossNote('ZooKeeper then writes zoo.cfg anew, without its comments.')],
+  [/^reconfigEnabled=true/i, lossNote('ZooKeeper then rewrites zoo.cfg, without its comments.')],
   [/^skipACL=yes/, changeNote('Every client may then read and change every znode.')],
   [/^skipACL=(no)?$/, changeNote("ACLs then apply. The trial can't show which clients they lock out.")],
   [/^observerMasterPort=./, changeNote('An observer needs that port on the voters, so configure those first.')],

@@ -14,7 +14,7 @@ import { omitFalse } from '../../../plan/builders.ts'
 import { type DcosPlan, parsePlan } from '../../../plan/dcos-plan.ts'
 import { settingValueSchema } from '../../../plan/member-actions.ts'
 import { changeNote, type Note } from '../../../plan/notes.ts'
-import type { NodeName } from '../../../plan/types.ts'
+import { listSteps, type NodeName } from '../../../plan/types.ts'
 import { type NodeSelection, resolveNodeSelection } from '../../nodes/choose-nodes.ts'
 import { createRiskAcceptanceChecker, type RiskAcceptanceChecker } from '../../upgrade/risks.ts'
 import { addChangingMembers, prepareClusterFileEdits } from '../cluster-file.ts'
@@ -84,12 +84,9 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
   const plan = parsePlan(state.plan)
   if (plan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${run} belongs to another ensemble.`)
   addChangingMembers(ctx, plan)
-  const begunActions = plan.stages
-    .flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
-    .flatMap(({ parts }) => parts.filter(part => part.kind === 'step'))
-    .flatMap(({ id, action }) =>
-      action.do === 'configure-member' && steps.get(id)?.is !== 'not-started' ? action : [],
-    )
+  const begunActions = listSteps(plan).flatMap(({ id, action }) =>
+    action.do === 'configure-member' && steps.get(id)?.is !== 'not-started' ? action : [],
+  )
   const members = await Promise.all(
     begunActions.map(async ({ node, changes, move }) => {
       const foreignEdits = listForeignEdits(await fetchSettings(ctx, node), changes)

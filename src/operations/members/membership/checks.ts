@@ -1,6 +1,5 @@
 // The gates of a change of members. They go by the plan's lists, since the cluster file only follows.
 
-import { pollUntil } from '../../../base/poll.ts'
 import { formatFullList } from '../../../base/text/format.ts'
 import { suggest } from '../../../base/text/suggestion.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
@@ -19,7 +18,7 @@ import { gateOverrideCommandTemplate } from '../../../plan/override.ts'
 import { describeServerRoles, formatServerList, haveSameRoles } from '../../../plan/server-lines.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { explainProblem, membersServeCheck } from '../checks.ts'
-import { isServing, type MemberWithRole, maxElectionSeconds, sortMembersByRole } from '../order.ts'
+import { fetchRolesAfterElection, isServing, type MemberWithRole } from '../order.ts'
 
 interface MemberRole {
   readonly name: NodeName
@@ -40,15 +39,8 @@ function withMembers(ctx: ClusterContext, roles: readonly MemberRole[]): Cluster
 const pickServers = (list: ServerList, nodes: readonly NodeName[]): ServerList =>
   list.filter(({ name }) => nodes.includes(name))
 
-const awaitQuorum = (roles: readonly MemberWithRole[]): boolean =>
+const lacksQuorum = (roles: readonly MemberWithRole[]): boolean =>
   !roles.some(isServing) && roles.some(({ role }) => role === 'does not serve')
-
-const fetchRolesAfterElection = (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MemberWithRole[]> =>
-  pollUntil(
-    maxElectionSeconds,
-    () => sortMembersByRole(ctx, nodes),
-    roles => !awaitQuorum(roles),
-  )
 
 /**
  * Leaves out those that can't be reached while nobody serves. If the leader is lost between two lists, the next restart
@@ -58,7 +50,7 @@ async function listNodesToCheck(ctx: ClusterContext, nodes: readonly NodeName[])
   const logins = await Promise.allSettled(nodes.map(node => ctx.hosts.host(node)))
   const reachedNodes = nodes.filter((_, index) => logins[index]?.status === 'fulfilled')
   const failure = logins.find(login => login.status === 'rejected')
-  if (failure && !awaitQuorum(await fetchRolesAfterElection(ctx, reachedNodes))) throw failure.reason
+  if (failure && !lacksQuorum(await fetchRolesAfterElection(ctx, reachedNodes, lacksQuorum))) throw failure.reason
   return reachedNodes
 }
 
@@ -105,7 +97,7 @@ interface ServerStates {
 }
 
 async function fetchServerStates(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<ServerStates> {
-  const roles = await fetchRolesAfterElection(ctx, nodes)
+  const roles = await fetchRolesAfterElection(ctx, nodes, lacksQuorum)
   const currentRoles = roles.map(({ node, role }) => ({ name: node, isObserver: role === 'observer' }))
   const members = await fetchZookeeperMembers(withMembers(ctx, currentRoles), nodes)
   const isWaiting = await Promise.all(

@@ -8,7 +8,7 @@ import type { RunAs } from '../../../clients/ssh/host.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
-import { probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
+import { hasScriptStarted, probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
 import { parseKeyValues } from '../../../cluster/dcos/key-values.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { listClassPath } from '../../../cluster/ensemble/processes.ts'
@@ -18,7 +18,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import { nodePathSchema } from '../../../plan/values.ts'
 import { readClassPath } from '../inspect-server.ts'
 import { getCommandVariables, getServerVariables } from '../server-scripts.ts'
-import { getServer, hasScriptStarted, runMaskedScript, sendCommandSecrets, uploadToOwnFolder } from '../steps.ts'
+import { getServer, runMaskedScript, sendCommandSecrets, uploadToOwnFolder } from '../steps.ts'
 
 const describeScript = readScript(import.meta, 'scripts/describe-installation.sh')
 const installScript = readScript(import.meta, 'scripts/install.sh')

@@ -7,6 +7,7 @@ import { suggest } from '../../../base/text/suggestion.ts'
 import { runScriptOrThrow } from '../../../clients/ssh/run-or-throw.ts'
 import type { ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
+import { parseHostNetwork, probePortsScript, toProbeArgument } from '../../../cluster/host/port-probes.ts'
 import { normalizeHost } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { ListedServer } from '../../../plan/membership-actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
@@ -31,20 +32,22 @@ export async function describeClients(ctx: ClusterContext, node: NodeName): Prom
   return addresses.size > 0 ? [`${node} has clients on ${formatShortList([...addresses].toSorted())}.`] : []
 }
 
-/** @throws DcosctlError REFUSED if the member `witness` still reaches it */
+/** @throws DcosctlError REFUSED unless the member `witness` has tried it in vain */
 export async function assertServerIsDead(
   ctx: ClusterContext,
   witness: NodeName,
   { name, host, electionPort }: ListedServer,
 ): Promise<void> {
-  const script = `timeout 5 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo open' "$@"`
-  const options = {
-    purpose: 'trying its port',
-    runAs: 'login',
-    args: [host, `${electionPort}`],
-    timeoutMs: 30_000,
-  } as const
-  if ((await (await ctx.hosts.host(witness)).run(script, options)).stdout.includes('open'))
+  const target = { host, port: electionPort }
+  const options = { runAs: 'login', args: [toProbeArgument(target)], timeoutMs: 30_000 } as const
+  const output = await runScriptOrThrow(await ctx.hosts.host(witness), 'trying its port', probePortsScript, options)
+  const outcome = parseHostNetwork(witness, output).getOutcome(target)
+  if (outcome === undefined)
+    throw refusedError(
+      `dcosctl can't log in to ${name}, and ${witness} could not try whether it is dead.`,
+      `${witness} needs timeout, and a bash that has /dev/tcp`,
+    )
+  if (outcome === 'open')
     throw refusedError(
       `dcosctl can't log in to ${name}, but its ZooKeeper still answers ${witness}.`,
       suggest`stop it yourself, or see why the login fails:  dcosctl node exec ${name} -- true`,

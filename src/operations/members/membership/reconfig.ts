@@ -55,7 +55,7 @@ export const mayReconfig = (ctx: ClusterContext, nodes: readonly NodeName[]): Pr
     },
   )
 
-/** A leader that leaves hands over, and all clients connect anew. */
+/** A leader that leaves hands over, and all clients reconnect. */
 const handOverSeconds = 60
 
 export const reconfigHandler: ActionHandler<'reconfig'> = {

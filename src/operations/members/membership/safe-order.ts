@@ -90,6 +90,7 @@ function listRoutes(
   const oldList = joiner ? withoutServer(state.list, joiner.name) : state.list
   const stayers = listRunning(state).filter(node => listNames(list).includes(node) && !joiners.includes(node))
   const restart = (nodes: readonly NodeName[], newList: ServerList): Move => ({ kind: 'restart', nodes, list: newList })
+  const promote: Move = { ...restart(joiners, list), isPromotion: true }
   const start = (firstList: ServerList): Move => ({
     kind: 'start',
     nodes: joiners.filter(node => !state.listsByNode.has(node)),
@@ -97,7 +98,7 @@ function listRoutes(
   })
   assertCanServe(change.kind === 'refill' ? oldList : list, [...stayers, ...joiners])
   if (change.kind === 'refill')
-    return [[start(withServer(list, { ...asObserver(change.server), id: change.unusedId })), restart(joiners, list)]]
+    return [[start(withServer(list, { ...asObserver(change.server), id: change.unusedId })), promote]]
   // A server that is alone takes no observer. But the new one is no quorum without it.
   if (oldList.length === 1) return [[start(list), restart(stayers, list)]]
 
@@ -114,7 +115,7 @@ function listRoutes(
       suggest`bring it back, or put an empty machine at its address, and then:  dcosctl node replace ${downNodes.slice(0, 1)}`,
       suggest`or remove it first:  dcosctl node remove ${[...downNodes, ...allLeavers.filter(node => !state.listsByNode.has(node))]}`,
     )
-  const rollOut = [restart(joiner?.isObserver ? [] : joiners, list), restart(stayers, list)]
+  const rollOut = [...(joiner?.isObserver ? [] : [promote]), restart(stayers, list)]
   const weightless = (joiner ? list : oldList).map(server =>
     [...joiners, ...leavers].includes(server.name) ? { ...server, weight: 0 } : server,
   )

@@ -4,7 +4,7 @@ import { errorMessage, OperationError } from '../../../base/errors.ts'
 import { readScript, withVariables } from '../../../base/shell/script.ts'
 import type { ActionHandler, ClusterContext } from '../../../cluster/context/cluster-context.ts'
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
-import { probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
+import { hasScriptStarted, probeNodeScript, runNodeScriptOrThrow } from '../../../cluster/context/node-script.ts'
 import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { inspectMember } from '../../../cluster/ensemble/installation.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
@@ -12,7 +12,7 @@ import { describeServerRoles, formatServerList } from '../../../plan/server-line
 import { readSettingsFile } from '../configure/settings-on-disk.ts'
 import { sortMembersByRole } from '../order.ts'
 import { buildEditSettingsScript, getServerVariables } from '../server-scripts.ts'
-import { getServer, hasScriptStarted } from '../steps.ts'
+import { getServer } from '../steps.ts'
 import { getNewDynamicFile, listFirstStartEdits, listMissingQuorumSettings, listServerListEdits } from './list-edits.ts'
 
 const setListScript = readScript(import.meta, 'scripts/set-list.sh')

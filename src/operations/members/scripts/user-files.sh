@@ -34,3 +34,8 @@ writeFile() {
   # shellcheck disable=SC2016 # That user's shell expands it.
   printf '%s\n' "$2" | $as /bin/sh -c 'umask 022 && cat >"$1.dcosctl" && sync && mv -f "$1.dcosctl" "$1" && sync' dcosctl "$1" || exit
 }
+
+# setAside PATH NEWPATH: renames it if it exists, as $as. Nothing is overwritten.
+setAside() {
+  [ ! -e "$1" ] || $as mv -fT --backup=numbered "$1" "$2" || exit
+}

@@ -1,25 +1,14 @@
 // Whatever a service does, asking a check ends with a verdict that says what was seen, and never throws.
+
 import { expect, test } from 'vitest'
 import type { SubtreeRestore } from '../../../../src/plan/actions.ts'
 import type { Check } from '../../../../src/plan/checks.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
+import { sampleChecks } from '../../../security/every-part.ts'
 import type { HttpFault } from '../../../utils/fake-node.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
-const list = [
-  {
-    name: 'm1',
-    id: 1,
-    host: 'm1',
-    quorumPort: 2888,
-    electionPort: 3888,
-    clientHost: 'm1',
-    isObserver: false,
-    group: 0,
-    weight: 1,
-  },
-]
 const masters = ['m1', 'm2', 'm3']
 const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
 const baseline = { frameworkId: '68f22737-0001', agents: [], apps: [] }
@@ -33,8 +22,9 @@ const subtree: SubtreeRestore = {
   removesUpTo: '0x0',
 }
 
-const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
-  'survives-reboot': { ask: 'survives-reboot', nodes: ['m1'] },
+/** These differ from the samples, so that they fit the fake cluster. */
+const every: typeof sampleChecks = {
+  ...sampleChecks,
   'docker-supported': { ask: 'docker-supported', node: 'a1', version: '2.1.1', before: {} },
   'host-changes': { ask: 'host-changes', node: 'a1', before: {} },
   'can-lose-tasks': { ask: 'can-lose-tasks', node: 'a1', id: '68f22737-S0', accepted: [], baseline: [] },
@@ -43,25 +33,11 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'one-mesos-leader': { ask: 'one-mesos-leader', masters },
   'registrar-recovered': { ask: 'registrar-recovered', masters },
   'zookeeper-quorum': { ask: 'zookeeper-quorum', masters },
-  'member-can-stop': { ask: 'member-can-stop', node: 'm1', isOutageAccepted: false },
   'members-serve': { ask: 'members-serve', members: masters, version: '3.4.14' },
   'members-can-upgrade': { ask: 'members-can-upgrade', to: '3.9.5', members: [{ node: 'm1' }] },
-  'server-kept-data': { ask: 'server-kept-data', node: 'm1', zxid: '0x1' },
   'members-can-start': { ask: 'members-can-start', members: [{ node: 'm1' }] },
-  'same-server': { ask: 'same-server', node: 'm1', onlyReports: false },
   'member-has-settings': { ask: 'member-has-settings', node: 'm1', changes: [] },
-  'machine-is-empty': { ask: 'machine-is-empty', node: 'm1' },
-  'machine-has-files': { ask: 'machine-has-files', node: 'm1', paths: ['/etc/zk.jks'] },
-  'servers-can-elect': { ask: 'servers-can-elect', nodes: ['m1'], list },
-  'servers-have-lists': { ask: 'servers-have-lists', nodes: ['m1'], lists: [list] },
-  'server-can-stop': { ask: 'server-can-stop', node: 'm1', nodes: ['m1'], lists: [list], isOutageAccepted: false },
-  'server-has-joined': { ask: 'server-has-joined', node: 'm1', nodes: ['m1'], list },
-  'servers-in-sync': { ask: 'servers-in-sync', nodes: ['m1'], list },
-  'member-has-snapshot': { ask: 'member-has-snapshot', node: 'm1' },
-  'version-reads-data': { ask: 'version-reads-data', node: 'm1', version: '3.4.14' },
   'zookeeper-at-rest': { ask: 'zookeeper-at-rest', masters },
-  'no-deployments': { ask: 'no-deployments' },
-  'plans-complete': { ask: 'plans-complete', app: '/kafka' },
   'apps-settled': { ask: 'apps-settled', apps: ['/web'], pods: [] },
   'gets-traffic': { ask: 'gets-traffic', app: '/web', instances: 1, drained: null, balancers: ['/marathon-lb'] },
   'operator-agrees': { ask: 'operator-agrees', app: '/web', canary: '/web-next', instances: 1, of: 3 },
@@ -85,9 +61,6 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
     agents: [{ node: 'a1', id: '68f22737-S0', running: [], accepted: [] }],
     acceptedFrameworks: [],
   },
-  'agent-registered': { ask: 'agent-registered', node: 'a1', id: '68f22737-S0' },
-  'agent-joined': { ask: 'agent-joined', node: 'a1' },
-  'databases-healthy': { ask: 'databases-healthy', masters: ['m1', 'm2'] },
   'agent-standing': { ask: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'active' },
   'hosts-ready': { ask: 'hosts-ready', masters },
   'script-reachable': { ask: 'script-reachable', nodes: masters, script },
@@ -108,23 +81,12 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
     sample: [],
   },
   'ready-for-swap': { ask: 'ready-for-swap', what: 'zookeeper', masters, version: '2.1.1', room: 1000 },
-  'members-ready': { ask: 'members-ready', members: ['m1'], room: 1 },
   'others-can-fill': { ask: 'others-can-fill', node: 'm1', others: ['m2', 'm3'] },
   'member-is-filled': { ask: 'member-is-filled', node: 'm1', others: ['m2', 'm3'] },
-  'service-answers': { ask: 'service-answers', node: 'm1', service: 'marathon', answers: true },
-  'no-running-step': { ask: 'no-running-step', except: 'a1' },
-  'agent-not-awaited': { ask: 'agent-not-awaited', id: '68f22737-S1' },
   'marathon-connected': { ask: 'marathon-connected', masters },
-  'marathon-answers': { ask: 'marathon-answers' },
   'etcd-restored': { ask: 'etcd-restored', masters },
-  'calico-network': { ask: 'calico-network', node: 'm1' },
-  'old-masters-silent': { ask: 'old-masters-silent', addresses: ['127.0.0.99'] },
-  'overlay-subnets': { ask: 'overlay-subnets' },
-  'iam-answers': { ask: 'iam-answers', node: 'm1' },
   'iam-restored': { ask: 'iam-restored', node: 'm1', source: subtree.source },
   'agents-returned': { ask: 'agents-returned', agents: [{ node: 'a1', address: '127.0.0.21', id: '68f22737-S0' }] },
-  'marathon-knows-tasks': { ask: 'marathon-knows-tasks', frameworkId: '68f22737-0001' },
-  'marathon-recovered': { ask: 'marathon-recovered', frameworkId: '68f22737-0001', instances: 3 },
 }
 const checks = Object.values(every)
 const ofNoNode: readonly Check['ask'][] = ['store-writable', 'backup-fresh', 'subtree-as-backup']

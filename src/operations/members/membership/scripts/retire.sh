@@ -4,7 +4,7 @@
 . ../../scripts/server.sh
 . ../../scripts/user-files.sh
 findMyid "$dataDir"
-[ ! -e "$myidFile" ] || $as mv -f "$myidFile" "$myidFile.removed" || exit
+setAside "$myidFile" "$myidFile.removed"
 if systemctl cat "$unit" >/dev/null 2>&1 || findServer "$config"; then
   must systemctl disable "$unit" || exit
   stopServer

@@ -1,4 +1,4 @@
-# Gives a server a list and an id, and starts it anew. The scripts edit zoo.cfg and its dynamic file. $newFile is a
+# Gives a server a list and an id, and restarts it. The scripts edit zoo.cfg and its dynamic file. $newFile is a
 # dynamic file to write with $newText. All but $editScript may be empty. It also takes the variables of its libraries.
 : "${dataDir?}" "${myid?}" "${editScript?}" "${editDynamicScript?}" "${newFile?}" "${newText?}" "${enablesUnit?}"
 . ../../scripts/server.sh

@@ -18,10 +18,11 @@ id -- "$user" >/dev/null 2>&1 ||
 # With the donor's list and an old myid, it would start as an empty voter.
 if systemctl cat "$unit" >/dev/null 2>&1; then must systemctl disable "$unit" && must systemctl stop "$unit" || exit; fi
 findMyid "$dataDir"
-$as rm -f "$myidFile" || exit
+setAside "$myidFile" "$myidFile.removed"
 asUser "$user"
 asServer=$as
-$asServer rm -f "$dataDir/version-2/snapshot.0" || exit
+# A package's first start leaves it. In version-2, ZooKeeper would still take the new name for a snapshot's.
+setAside "$dataDir/version-2/snapshot.0" "$dataDir/snapshot.0.removed"
 
 if [ -n "$link" ] && [ ! -e "$link" ]; then
   asWriterOf "$linkTarget"

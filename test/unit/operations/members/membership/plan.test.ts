@@ -43,7 +43,8 @@ async function ensemble(size: number) {
     plan: (request: Partial<MembershipRequest>) =>
       fake.logIn().then(() => planMembershipChange(ctx, { add: [], remove: [], reason: 'test', ...request }, 'ann')),
     planRestart: () => fake.logIn().then(() => planEditedList(ctx, { reason: 'test' }, 'ann')),
-    ask: (check: Check) => gateChecks[check.ask](check as never, ctx, new AbortController().signal),
+    ask: (check: Check, isRetry = false) =>
+      gateChecks[check.ask](check as never, ctx, new AbortController().signal, isRetry),
   }
 }
 
@@ -83,8 +84,11 @@ describe('a removal', () => {
     await logIn()
     ctx.setupAtLogin?.delete('zk5')
     const plan = () => planMembershipChange(ctx, { add: [], remove: ['zk5'], reason: 'test' }, 'ann')
+    prints(2, '/dev/tcp', 'timeout: not found\n')
+    await expect(plan()).rejects.toThrow('could not try whether it is dead')
+    prints(2, '/dev/tcp', '/dev/tcp/zk5/3888: no answer\n')
     expect((await plan()).reportNotes?.join()).toContain('if it comes back')
-    prints(2, '/dev/tcp', 'open\n')
+    prints(2, '/dev/tcp', '/dev/tcp/zk5/3888: open\n')
     await expect(plan()).rejects.toThrow('still answers zk2')
   })
 
@@ -118,6 +122,24 @@ describe('a replacement at the old address', () => {
       /data in .data.version-2.*lacks Java and ZooKeeper's package.*other programs.*no address of zk1/,
     )
     expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: false })
+  })
+
+  test('passes its gate after a pause only with a server that the run has started', async () => {
+    const { member, prints, ask, edit } = await ensemble(3)
+    const beforeInstall = { ask: 'machine-is-empty', node: 'zk3' } as const
+    const beforeStart = { ...beforeInstall, list: listOf(1, 2, 3) }
+    const retry = async () => [(await ask(beforeInstall, true)).well, (await ask(beforeStart, true)).well]
+
+    prints(3, 'snapshot.0', 'port=2181\n')
+    expect(await retry()).toEqual([true, true])
+    prints(3, 'snapshot.0', 'data=/data/version-2\n')
+    expect(await retry()).toEqual([false, true])
+    expect(await ask(beforeStart)).toMatchObject({ well: false })
+    member(3).files['/data/myid'] = '2'
+    expect(await retry()).toEqual([false, false])
+    member(3).files['/data/myid'] = '3'
+    edit([3], /=zk([12])/g, '=other$1')
+    expect(await retry()).toEqual([false, false])
   })
 
   test('logs in to no machine with another address', async () => {

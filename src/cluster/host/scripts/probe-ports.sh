@@ -1,3 +1,3 @@
 # Connects to each HOST/PORT in the arguments.
-. ../../../cluster/host/scripts/ports.sh
+. ./ports.sh
 probePorts "$@"
