@@ -3,6 +3,7 @@
 import { suggest } from '../../base/text/suggestion.ts'
 import type { HttpService } from '../../clients/http/service.ts'
 import { fetchRegisteredAgents, type MesosAgent } from '../../clients/mesos/agents.ts'
+import type { MasterHealth } from '../../clients/mesos/master.ts'
 import { isIpv4Address } from '../../plan/facts/node-name.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { sanitizeName } from '../../plan/values.ts'
@@ -16,12 +17,8 @@ import { createCachedRequest } from './request-cache.ts'
  * @throws DcosctlError REFUSED if no master leads with a recovered registry
  */
 export async function fetchAgents(ctx: ClusterContext) {
-  const leader = await findLeadingMaster(ctx)
-  const [agents, { unreachable, used }] = await Promise.all([
-    getRegisteredAgents(ctx, leader),
-    getMasterHealth(ctx, leader),
-  ])
-  return { agents, unreachable, used }
+  const { name, health } = await findLeaderWithHealth(ctx)
+  return { agents: await getRegisteredAgents(ctx, name), unreachable: health.unreachable, used: health.used }
 }
 
 /**
@@ -30,20 +27,22 @@ export async function fetchAgents(ctx: ClusterContext) {
  */
 const getRegisteredAgents = createCachedRequest(fetchRegisteredAgents, 2000)
 
-/**
- * Returns the name of the leading Mesos master.
- * @throws DcosctlError REFUSED if no master leads with a recovered registry
- */
-export async function findLeadingMaster(ctx: ClusterContext): Promise<NodeName> {
-  const { name } = await findLeader(ctx, {
+/** Asking for its health once more would cost half a second, because Mesos limits that request. */
+const findLeaderWithHealth = (ctx: ClusterContext): Promise<{ name: NodeName; health: MasterHealth }> =>
+  findLeader(ctx, {
     query: async name => ({ name, health: await getMasterHealth(ctx, name) }),
     isLeader: ({ health }) => health.standing === 'leading',
     label: 'Mesos master',
     how: ' with a recovered registry',
     suggestion: suggest`find out more:  dcosctl check`,
   })
-  return name
-}
+
+/**
+ * Returns the name of the leading Mesos master.
+ * @throws DcosctlError REFUSED if no master leads with a recovered registry
+ */
+export const findLeadingMaster = async (ctx: ClusterContext): Promise<NodeName> =>
+  (await findLeaderWithHealth(ctx)).name
 
 /**
  * Returns an HTTP client for the leading Mesos master.

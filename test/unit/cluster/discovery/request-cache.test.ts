@@ -1,7 +1,9 @@
 // Answers are shared by those who ask at about the same time, but never across a step that changed the cluster.
+
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { HttpService } from '../../../../src/clients/http/service.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
+import { fetchAgents, findLeadingMaster } from '../../../../src/cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../../../../src/cluster/discovery/node.ts'
 import {
   createCachedRequest,
@@ -91,4 +93,17 @@ test('status joins a request that is still open, and never gets an old answer; a
   expect(await Promise.all([ask(status, 'm1'), ask(status, 'm1'), ask(status, 'm2')])).toEqual([1, 1, 2])
   expect(await ask(status, 'm1')).toBe(3)
   expect(await Promise.all([ask(run, 'm1'), ask(run, 'm1')])).toEqual([4, 5])
+})
+
+test('the list of agents costs one of the rationed requests for metrics, however slowly it is answered', async () => {
+  const fake = fakeContext()
+  const leader = await findLeadingMaster(fake.ctx)
+  let now = performance.now()
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 600))
+  onTestFinished(() => clock.mockRestore())
+  const http = vi.spyOn(fake.node(leader).host, 'http')
+
+  await fetchAgents(fake.ctx)
+
+  expect(http.mock.calls.map(([{ path }]) => path).filter(path => path.includes('metrics'))).toHaveLength(1)
 })
