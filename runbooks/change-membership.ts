@@ -90,11 +90,11 @@ function buildInstallStage({ node, copy, install }: NewMachine, options: Members
   return stage(`install-${node}`, `Set up ${node}`, [
     ...(install
       ? [
-          emptyGate('unused', { node }, options),
+          emptyGate('unused', node, options),
           step('install', 'Install ZooKeeper', { do: 'install-zookeeper', node, ...install }),
         ]
       : []),
-    emptyGate('empty', { node }, options),
+    emptyGate('empty', node, options),
     step('copy', `Copy the installation of ${donor}`, { do: 'copy-installation', node, donor, copy }),
     ...omitFalse(
       copy.requiredFiles.length > 0 &&
@@ -112,7 +112,7 @@ const stageBuilders: Record<
     const title = isVoter(list, node) ? `Start ${node}` : `Let ${node} fetch the data, without a vote`
     return [
       stage(id, title, [
-        emptyGate('empty', { node, list }, options),
+        emptyGate('empty', node, options),
         step('start', `Start ${node}`, { do: 'set-server-list', node, list, donor: options.donor }),
         canElectGate(nodes, list, options),
         ...(isVoter(list, node)
@@ -211,19 +211,10 @@ function editSteps(node: NodeName, { edits }: MembershipOptions): readonly Step<
   return edit ? [editClusterFileStep(node, edit)] : []
 }
 
-const emptyGate = (
-  id: string,
-  machine: { readonly node: NodeName; readonly list?: ServerList },
-  { timeouts }: MembershipOptions,
-): Gate<Check> =>
+const emptyGate = (id: string, node: NodeName, { timeouts }: MembershipOptions): Gate<Check> =>
   forbidOverride(
     'Its data could replace that of the ensemble.',
-    gate(
-      id,
-      `${machine.node} has no data`,
-      { ask: 'machine-is-empty', ...machine },
-      { ...timeouts.cluster, steady: 0 },
-    ),
+    gate(id, `${node} has no data`, { ask: 'machine-is-empty', node }, { ...timeouts.cluster, steady: 0 }),
   )
 
 const listsGate = (

@@ -84,8 +84,8 @@ export const membershipActionSchemas = [
 ] as const
 
 export const membershipCheckSchemas = [
-  /** It has no ZooKeeper data, and runs no server. `list` is the one that the next step starts it with. */
-  z.strictObject({ ask: z.literal('machine-is-empty'), node, list: list.exactOptional() }),
+  /** It has no ZooKeeper data, and runs no server. */
+  z.strictObject({ ask: z.literal('machine-is-empty'), node }),
   z.strictObject({ ask: z.literal('machine-has-files'), node, paths: z.array(nodePathSchema) }),
   /** They reach each other at the addresses and ports of the list. */
   z.strictObject({ ask: z.literal('servers-can-elect'), nodes, list }),

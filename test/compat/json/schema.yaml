@@ -959,18 +959,6 @@
 <check machine-is-empty>:
   .: object
   .ask: '"machine-is-empty"'
-  .list: array
-  .list[]: object
-  .list[].clientHost: string
-  .list[].clientPort: number
-  .list[].electionPort: number
-  .list[].group: number
-  .list[].host: string
-  .list[].id: number
-  .list[].isObserver: boolean
-  .list[].name: string
-  .list[].quorumPort: number
-  .list[].weight: number
   .node: string
 <check marathon-answers>:
   .: object

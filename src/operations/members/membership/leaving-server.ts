@@ -38,16 +38,17 @@ export async function assertServerIsDead(
   witness: NodeName,
   { name, host, electionPort }: ListedServer,
 ): Promise<void> {
-  const target = { host, port: electionPort }
-  const options = { runAs: 'login', args: [toProbeArgument(target)], timeoutMs: 30_000 } as const
+  // Its name may be gone from DNS, while it runs on with the connections that it has.
+  const targets = [...new Set([host, ctx.nodes.get(name)?.address ?? host])].map(host => ({ host, port: electionPort }))
+  const options = { runAs: 'login', args: targets.map(toProbeArgument), timeoutMs: 30_000 } as const
   const output = await runScriptOrThrow(await ctx.hosts.host(witness), 'trying its port', probePortsScript, options)
-  const outcome = parseHostNetwork(witness, output).getOutcome(target)
-  if (outcome === undefined)
+  const outcomes = targets.map(parseHostNetwork(witness, output).getOutcome)
+  if (outcomes.includes(undefined))
     throw refusedError(
       `dcosctl can't log in to ${name}, and ${witness} could not try whether it is dead.`,
       `${witness} needs timeout, and a bash that has /dev/tcp`,
     )
-  if (outcome === 'open')
+  if (outcomes.includes('open'))
     throw refusedError(
       `dcosctl can't log in to ${name}, but its ZooKeeper still answers ${witness}.`,
       suggest`stop it yourself, or see why the login fails:  dcosctl node exec ${name} -- true`,

@@ -13,12 +13,10 @@ import type { ClusterContext } from '../../../cluster/context/cluster-context.ts
 import { getEnsembleMember } from '../../../cluster/context/ensemble-kind.ts'
 import { openOtherHost } from '../../../cluster/context/open.ts'
 import { type KeyValues, parseKeyValues } from '../../../cluster/dcos/key-values.ts'
-import { inspectMemberHost } from '../../../cluster/discovery/ensemble.ts'
 import { listZookeeperProcesses } from '../../../cluster/ensemble/installation.ts'
 import type { GateCheck } from '../../../cluster/gates/checker.ts'
 import { omitFalse } from '../../../plan/builders.ts'
 import { assignNodeNames } from '../../../plan/facts/node-name.ts'
-import type { ListedServer, ServerList } from '../../../plan/membership-actions.ts'
 import type { NodeName } from '../../../plan/types.ts'
 import { hostNameSchema } from '../../../plan/values.ts'
 import { readHostName, resolveOnHost } from '../../init/ensemble.ts'
@@ -133,26 +131,11 @@ export async function planNewMachine(
   }
 }
 
-/** True if the machine has the id that the list gives it, and knows another server of that list. */
-async function hasServerOfList(ctx: ClusterContext, node: NodeName, list: ServerList): Promise<boolean> {
-  const setup = await inspectMemberHost(ctx, node).catch(() => undefined)
-  const isKnown = ({ id, host }: ListedServer) =>
-    setup?.servers.some(server => server.id === id && server.host === host)
-  return (
-    list.some(({ name, id }) => name === node && id === setup?.myid) &&
-    list.some(server => server.name !== node && isKnown(server))
-  )
-}
-
-/** An earlier attempt of the next step may have started a server: a package's has no data, and ours has the list. */
-export const machineIsEmptyCheck: GateCheck<'machine-is-empty'> = async ({ node, list }, ctx, _signal, isRetry) => {
+/** It also refuses what a failed start of ours has left, since nothing proves whose data that is after a pause. */
+export const machineIsEmptyCheck: GateCheck<'machine-is-empty'> = async ({ node }, ctx) => {
   const wanted = 'no ZooKeeper data, and no server'
-  const machine = await inspectMachine(ctx, node)
-  const saw = listSignsOfUse(machine).join('; ')
-  const isOwnWork = isRetry && (list ? await hasServerOfList(ctx, node, list) : !machine.value('data'))
-  return saw === '' || isOwnWork
-    ? { well: true, saw: saw || wanted, wanted }
-    : { well: false, saw, wanted, remedy: emptyingSuggestion }
+  const saw = listSignsOfUse(await inspectMachine(ctx, node)).join('; ')
+  return saw === '' ? { well: true, saw: wanted, wanted } : { well: false, saw, wanted, remedy: emptyingSuggestion }
 }
 
 export const machineHasFilesCheck: GateCheck<'machine-has-files'> = async ({ node, paths }, ctx) => {

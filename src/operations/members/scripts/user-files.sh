@@ -10,7 +10,7 @@ asWriterOf() {
 
 # makeFolder PATH OWNER MODE: OWNER is root or user. A folder that holds something stays as it is.
 makeFolder() {
-  [ -z "$(find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found 2>/dev/null)" ] || return 0
+  [ -z "$(find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -name 'myid.removed*' 2>/dev/null)" ] || return 0
   asWriterOf "$1/."
   # Everybody may make a folder in /tmp.
   [ "$2" = root ] || [ ! -k "${theirs:-/}" ] || asUser "$user"

@@ -86,9 +86,9 @@ describe('a removal', () => {
     const plan = () => planMembershipChange(ctx, { add: [], remove: ['zk5'], reason: 'test' }, 'ann')
     prints(2, '/dev/tcp', 'timeout: not found\n')
     await expect(plan()).rejects.toThrow('could not try whether it is dead')
-    prints(2, '/dev/tcp', '/dev/tcp/zk5/3888: no answer\n')
+    prints(2, '/dev/tcp', '/dev/tcp/zk5/3888: no answer\n/dev/tcp/192.0.2.5/3888: no answer\n')
     expect((await plan()).reportNotes?.join()).toContain('if it comes back')
-    prints(2, '/dev/tcp', '/dev/tcp/zk5/3888: open\n')
+    prints(2, '/dev/tcp', '/dev/tcp/zk5/3888: Invalid argument\n/dev/tcp/192.0.2.5/3888: open\n')
     await expect(plan()).rejects.toThrow('still answers zk2')
   })
 
@@ -124,22 +124,15 @@ describe('a replacement at the old address', () => {
     expect(await ask({ ask: 'machine-is-empty', node: 'zk3' })).toMatchObject({ well: false })
   })
 
-  test('passes its gate after a pause only with a server that the run has started', async () => {
-    const { member, prints, ask, edit } = await ensemble(3)
-    const beforeInstall = { ask: 'machine-is-empty', node: 'zk3' } as const
-    const beforeStart = { ...beforeInstall, list: listOf(1, 2, 3) }
-    const retry = async () => [(await ask(beforeInstall, true)).well, (await ask(beforeStart, true)).well]
-
-    prints(3, 'snapshot.0', 'port=2181\n')
-    expect(await retry()).toEqual([true, true])
-    prints(3, 'snapshot.0', 'data=/data/version-2\n')
-    expect(await retry()).toEqual([false, true])
-    expect(await ask(beforeStart)).toMatchObject({ well: false })
-    member(3).files['/data/myid'] = '2'
-    expect(await retry()).toEqual([false, false])
-    member(3).files['/data/myid'] = '3'
-    edit([3], /=zk([12])/g, '=other$1')
-    expect(await retry()).toEqual([false, false])
+  test.each(['port=2181', 'data=/data/version-2'])('does not take %s for its own work after a pause', async line => {
+    const { prints, ask } = await ensemble(3)
+    prints(
+      3,
+      'snapshot.0',
+      `${line}
+`,
+    )
+    expect(await ask({ ask: 'machine-is-empty', node: 'zk3' }, true)).toMatchObject({ well: false })
   })
 
   test('logs in to no machine with another address', async () => {
