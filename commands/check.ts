@@ -64,9 +64,9 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'at least one check failed' })}`
     if (flags.explain !== undefined) {
       const { selectHealthChecks } = await import('../src/health/check.ts')
       const { explainHealthCheck } = await import('../src/health/report.ts')
-      const [check] = selectHealthChecks(flags.explain, true, false, await readClusterKind(flags))
-      if (check) this.printResult(explainHealthCheck(check))
-      return check
+      const [explainedCheck] = selectHealthChecks(flags.explain, true, false, await readClusterKind(flags))
+      if (explainedCheck) this.printResult(explainHealthCheck(explainedCheck))
+      return explainedCheck
     }
     const failOn = listExplicitFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
     const { text, json, error } = await (flags.before ? checkUpgradeReadiness : runCheckCommand)({

@@ -27,11 +27,11 @@ export function buildStopAndCopyBackupPlan(
   options: StopAndCopyBackupOptions,
 ): DcosPlan {
   const { timing, accepted } = options
-  const masters = facts.masters.map(({ name }) => name)
+  const masterNames = facts.masters.map(({ name }) => name)
   const objects = planBackupObjects(facts, 'files').map(asStopped)
-  const getSource = (kind: PlannedBackupObject['what']) => objects.find(object => object.what === kind)?.from ?? ''
-  const follower = getSource('zookeeper-files-stopped')
-  const standby = getSource('replicated-logs-stopped')
+  const getSourceNode = (kind: PlannedBackupObject['what']) => objects.find(object => object.what === kind)?.from ?? ''
+  const zookeeperFollower = getSourceNode('zookeeper-files-stopped')
+  const mesosStandby = getSourceNode('replicated-logs-stopped')
   return {
     format: 1,
     runbook: 'backup',
@@ -42,24 +42,24 @@ export function buildStopAndCopyBackupPlan(
     ...toNoteFields(
       omitFalse<Note>(
         stopNote(
-          `ZooKeeper on ${follower} and then the Mesos master on ${standby} are stopped for a few seconds, while their files are copied on the node itself and all other masters are healthy. Each node starts its service again after 5 min, even if dcosctl can't.`,
+          `ZooKeeper on ${zookeeperFollower} and then the Mesos master on ${mesosStandby} are stopped for a few seconds, while their files are copied on the node itself and all other masters are healthy. Each node starts its service again after 5 min, even if dcosctl can't.`,
         ),
-        masters.length === 1 &&
+        masterNames.length === 1 &&
           stopNote('There is only one master: DC/OS is unavailable meanwhile. Running tasks keep running.'),
       ),
     ),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the store is writable', [storeWritableGate(options.store, timing.cluster)]),
-      stage('zookeeper', `Stop ZooKeeper on ${follower} and copy its files`, [
-        ...stopAndCopyParts('zookeeper', follower, masters, timing.cluster),
-        exhibitorAllServingGate(masters, timing.master),
-        zookeeperQuorumGate(masters, timing.master),
+      stage('zookeeper', `Stop ZooKeeper on ${zookeeperFollower} and copy its files`, [
+        ...stopAndCopyParts('zookeeper', zookeeperFollower, masterNames, timing.cluster),
+        exhibitorAllServingGate(masterNames, timing.master),
+        zookeeperQuorumGate(masterNames, timing.master),
       ]),
-      stage('mesos', `Stop the Mesos master on ${standby} and copy its replicated logs`, [
-        ...stopAndCopyParts('mesos-master', standby, masters, timing.cluster),
-        registrarRecoveredGate('All masters have recovered their registrar log', masters, timing.master),
-        oneMesosLeaderGate(masters, timing.master),
+      stage('mesos', `Stop the Mesos master on ${mesosStandby} and copy its replicated logs`, [
+        ...stopAndCopyParts('mesos-master', mesosStandby, masterNames, timing.cluster),
+        registrarRecoveredGate('All masters have recovered their registrar log', masterNames, timing.master),
+        oneMesosLeaderGate(masterNames, timing.master),
       ]),
       stage(
         'backup',
@@ -74,11 +74,11 @@ export function buildStopAndCopyBackupPlan(
  * Changes a planned backup object to use the files copied while its service was stopped. Only that master has the copy,
  * so there is no fallback source.
  */
-function asStopped(object: PlannedBackupObject): PlannedBackupObject {
-  const { name, from } = object
-  if (object.what === 'zookeeper-files') return { name, from, what: 'zookeeper-files-stopped' }
-  if (object.what === 'replicated-logs') return { name, from, what: 'replicated-logs-stopped' }
-  return object
+function asStopped(backupObject: PlannedBackupObject): PlannedBackupObject {
+  const { name, from } = backupObject
+  if (backupObject.what === 'zookeeper-files') return { name, from, what: 'zookeeper-files-stopped' }
+  if (backupObject.what === 'replicated-logs') return { name, from, what: 'replicated-logs-stopped' }
+  return backupObject
 }
 
 const serviceNames: { readonly [S in ServiceStoppedForBackup]: string } = {
@@ -92,18 +92,18 @@ function stopAndCopyParts(
   masters: readonly NodeName[],
   timing: GateTiming,
 ): readonly PlanPart<Action, Check>[] {
-  const prefix = service === 'zookeeper' ? 'zookeeper' : 'mesos'
+  const stepIdPrefix = service === 'zookeeper' ? 'zookeeper' : 'mesos'
   const stoppedBlock: DuringBlock<Action, Check> = {
     kind: 'during',
-    id: `${prefix}/down`,
+    id: `${stepIdPrefix}/down`,
     title: `${serviceNames[service]} on ${node} is stopped`,
-    open: step(`${prefix}/copy`, `Stop ${serviceNames[service]} on ${node}, copy its files, start it again`, {
+    open: step(`${stepIdPrefix}/copy`, `Stop ${serviceNames[service]} on ${node}, copy its files, start it again`, {
       do: 'copy-stopped',
       node,
       service,
     }),
     parts: [],
-    close: step(`${prefix}/start`, `Make sure that ${serviceNames[service]} runs on ${node}`, {
+    close: step(`${stepIdPrefix}/start`, `Make sure that ${serviceNames[service]} runs on ${node}`, {
       do: 'start-again',
       node,
       service,

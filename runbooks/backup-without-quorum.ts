@@ -51,19 +51,19 @@ export function buildNoQuorumBackupPlan(
 ): DcosPlan {
   const { cluster, members, tlsProblem } = facts
   const { lockFallback } = options
-  const state = tlsProblem === undefined ? 'ZooKeeper has no quorum' : "ZooKeeper can't be asked"
-  const node = getClusterKindLabelsAndFeatures(facts).nodeNoun
+  const zookeeperProblem = tlsProblem === undefined ? 'ZooKeeper has no quorum' : "ZooKeeper can't be asked"
+  const nodeNoun = getClusterKindLabelsAndFeatures(facts).nodeNoun
   const skippedItems = keepItemsSupportedByCluster(facts, skippedComponents)
   const readableMembers = members.filter(hasReadableMemberDisk)
   const [bestMember, ...otherMembers] = readableMembers
-  const unreadMembers = members.flatMap(member => (hasReadableMemberDisk(member) ? [] : [member]))
+  const unreadableMembers = members.flatMap(member => (hasReadableMemberDisk(member) ? [] : [member]))
   const masters = members.map(({ name }) => name).toSorted(compareNamesNaturally)
-  const absent = [...skippedItems, ...unreadMembers.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
+  const absent = [...skippedItems, ...unreadableMembers.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
   const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readableMembers))
-  const isRiskAccepted = isAccepted(options.accepted, 'no-majority-lock')
-  const lockNote = isRiskAccepted
-    ? `No lock protects this backup, because too few ${node}s can be reached. You accepted that.`
-    : `A lock on the ${node}s' disks keeps other runs out.`
+  const isLockRiskAccepted = isAccepted(options.accepted, 'no-majority-lock')
+  const lockNote = isLockRiskAccepted
+    ? `No lock protects this backup, because too few ${nodeNoun}s can be reached. You accepted that.`
+    : `A lock on the ${nodeNoun}s' disks keeps other runs out.`
   const reportNotes =
     skippedItems.length === 0
       ? []
@@ -74,13 +74,13 @@ export function buildNoQuorumBackupPlan(
     lock: lockFallback ? 'none' : 'reading-without-zookeeper',
     onFailure: 'end',
     cluster,
-    title: `Back up ${cluster.name} to ${options.store} from the ${node}s' disks: ${state}`,
+    title: `Back up ${cluster.name} to ${options.store} from the ${nodeNoun}s' disks: ${zookeeperProblem}`,
     ...toNoteFields([
       ...(tlsProblem === undefined ? [] : [`${tlsProblem}.`]),
       ...(bestMember ? [formatSourceChoice(bestMember, otherMembers)] : []),
-      ...unreadMembers.map(({ name, why }) => `${name} can't be read: ${why}`),
+      ...unreadableMembers.map(({ name, why }) => `${name} can't be read: ${why}`),
       ...reportNotes,
-      `The last transactions may not have been committed. The manifest says whether a majority of the ${node}s has them.`,
+      `The last transactions may not have been committed. The manifest says whether a majority of the ${nodeNoun}s has them.`,
       lockFallback ? formatLockFallbackNote(lockFallback) : lockNote,
       stopNote('Nothing is started or stopped.'),
     ]),
@@ -90,7 +90,7 @@ export function buildNoQuorumBackupPlan(
       stage('preflight', 'Check what can be copied', [
         gate(
           'zookeeper-at-rest',
-          `${state}, and its files can be read on a ${node}`,
+          `${zookeeperProblem}, and its files can be read on a ${nodeNoun}`,
           { ask: 'zookeeper-at-rest', masters },
           timing,
         ),
@@ -110,9 +110,9 @@ function formatSourceChoice(
 }
 
 function listOfflineObjects(
-  members: readonly MemberWithReadableDisk[],
+  readableMembers: readonly MemberWithReadableDisk[],
 ): readonly WithRequiredClusterFeature<PlannedBackupObject>[] {
-  const [bestNode, ...otherNodes] = members.map(({ name }) => name)
+  const [bestNode, ...otherNodes] = readableMembers.map(({ name }) => name)
   if (bestNode === undefined) return []
   const orElse = otherNodes.length > 0 ? { orElse: otherNodes } : {}
   return [

@@ -129,9 +129,9 @@ function buildOnlinePlan(
   const unreachedNodes = filterUnreachable(unavailable).map(({ name }) => name)
   const { comparison, lockFallback } = options
   const objects = comparison
-    ? options.objects.map(object => preferMajoritySources(object, comparison))
+    ? options.objects.map(backupObject => preferMajoritySources(backupObject, comparison))
     : options.objects
-  const disagreement = comparison && hasDivergedMembers(comparison) ? [formatSourceNote(comparison)] : []
+  const disagreementNotes = comparison && hasDivergedMembers(comparison) ? [formatSourceNote(comparison)] : []
   const reportNotes = [
     ...unavailable.map(({ name, reason }) => `${name} is not used as a source: ${reason}`),
     ...gapNotes,
@@ -146,7 +146,7 @@ function buildOnlinePlan(
     ...toNoteFields([
       ...describeMethod(options),
       ...reportNotes,
-      ...disagreement,
+      ...disagreementNotes,
       ...(lockFallback ? [formatLockFallbackNote(lockFallback)] : []),
     ]),
     ...(reportNotes.length > 0 && { reportNotes }),
@@ -207,10 +207,10 @@ function listMissingLeaderData(
   downMasters: readonly UnavailableMaster[],
 ): readonly ComponentAbsentFromBackup[] {
   const unreachedNodes = filterUnreachable(downMasters).map(({ name }) => name)
-  const mayLead = `the leader may be ${unreachedNodes.join(' or ')}, which can't be reached`
+  const unreachedLeaderReason = `the leader may be ${unreachedNodes.join(' or ')}, which can't be reached`
   return leaderless.map(service => ({
     ...leaderOnlyData[service],
-    ...(unreachedNodes.length > 0 && { why: mayLead }),
+    ...(unreachedNodes.length > 0 && { why: unreachedLeaderReason }),
     ...(behindLogin.includes(service) && { why: 'the service requires a login' }),
   }))
 }
@@ -232,8 +232,8 @@ const controlHostObjects = ({
 ]
 
 /** Returns the object with the hosts' settings, of those masters whose files are copied. */
-function nodeFactsObjects(objects: readonly PlannedBackupObject[]): readonly PlannedBackupObject[] {
-  const [from, ...orElse] = objects.flatMap(object => (object.what === 'node-files' ? [object.from] : []))
+function nodeFactsObjects(backupObjects: readonly PlannedBackupObject[]): readonly PlannedBackupObject[] {
+  const [from, ...orElse] = backupObjects.flatMap(object => (object.what === 'node-files' ? [object.from] : []))
   if (from === undefined) return []
   return [{ name: 'nodes/facts.json', what: 'node-facts', from, ...(orElse.length > 0 && { orElse }) }]
 }
@@ -276,17 +276,17 @@ function describeMethod({ method, isWithoutSsh }: OnlineBackupOptions): readonly
   ]
 }
 
-export const planZookeeperBackupObject = (method: OnlineBackupMethod, sources: Sources): PlannedBackupObject =>
+export const planZookeeperBackupObject = (method: OnlineBackupMethod, sourceNodes: Sources): PlannedBackupObject =>
   method === 'files'
-    ? { name: 'zookeeper/files.tar', what: 'zookeeper-files', ...sources }
-    : { name: 'zookeeper/znodes.jsonl', what: 'zookeeper-znodes', ...sources }
+    ? { name: 'zookeeper/files.tar', what: 'zookeeper-files', ...sourceNodes }
+    : { name: 'zookeeper/znodes.jsonl', what: 'zookeeper-znodes', ...sourceNodes }
 
 type Sources = Omit<PlannedBackupObject, 'name' | 'what'>
 
 /** Picks the master to copy from. The other masters are fallbacks, with the leader last. */
 function pickSourcesLeaderLast(rankedMasters: readonly MasterFacts[], service: ServiceWithLeader): Sources | undefined {
-  const leaderRank = (master: MasterFacts) => Number(master.leads.includes(service))
-  const [from, ...orElse] = rankedMasters.toSorted((a, b) => leaderRank(a) - leaderRank(b)).map(({ name }) => name)
+  const rankLeader = (master: MasterFacts) => Number(master.leads.includes(service))
+  const [from, ...orElse] = rankedMasters.toSorted((a, b) => rankLeader(a) - rankLeader(b)).map(({ name }) => name)
   if (from === undefined) return undefined
   return orElse.length > 0 ? { from, orElse } : { from }
 }
@@ -300,36 +300,36 @@ export function planBackupObjects(
   method: OnlineBackupMethod,
 ): readonly PlannedBackupObject[] {
   const rankedMasters = sortLeadersLast(masters)
-  const follower = pickSourcesLeaderLast(rankedMasters, 'zookeeper')
-  const standby = pickSourcesLeaderLast(rankedMasters, 'mesos')
+  const zookeeperSources = pickSourcesLeaderLast(rankedMasters, 'zookeeper')
+  const mesosLogSources = pickSourcesLeaderLast(rankedMasters, 'mesos')
   const mesos = masters.find(({ leads }) => leads.includes('mesos'))?.name
   const marathon = leaderless.includes('marathon')
     ? undefined
     : (masters.find(({ leads }) => leads.includes('marathon'))?.name ?? mesos)
-  if (!follower || !standby) return []
+  if (!zookeeperSources || !mesosLogSources) return []
   const holders: { readonly [H in BackupSourceService]?: NodeName | undefined } = { mesos, marathon, ...holds.from }
   return [
-    planZookeeperBackupObject(method, follower),
-    { name: `replicated-log/${standby.from}.tar`, what: 'replicated-logs', ...standby },
+    planZookeeperBackupObject(method, zookeeperSources),
+    { name: `replicated-log/${mesosLogSources.from}.tar`, what: 'replicated-logs', ...mesosLogSources },
     ...backupObjectKinds.flatMap(({ kind: what, place }): readonly PlannedBackupObject[] => {
       const from = place && holders[place.of]
       if (!place || from === undefined) return []
-      const object = { name: place.name, what, from }
-      return [place.onAnyMaster ? withFallbackSources(object, rankedMasters) : object]
+      const backupObject = { name: place.name, what, from }
+      return [place.onAnyMaster ? withFallbackSources(backupObject, rankedMasters) : backupObject]
     }),
     ...masters.map(({ name }) => nodeFilesObject(name)),
   ]
 }
 
 function withFallbackSources(object: PlannedBackupObject, rankedMasters: readonly MasterFacts[]): PlannedBackupObject {
-  const orElse = rankedMasters.map(({ name }) => name).filter(name => name !== object.from)
+  const orElse = rankedMasters.map(({ name }) => name).filter(masterName => masterName !== object.from)
   return orElse.length > 0 ? { ...object, orElse } : object
 }
 
-const nodeFilesObject = (name: NodeName): PlannedBackupObject => ({
-  name: `nodes/${name}.tar`,
+const nodeFilesObject = (node: NodeName): PlannedBackupObject => ({
+  name: `nodes/${node}.tar`,
   what: 'node-files',
-  from: name,
+  from: node,
 })
 
 export type BackupBeforeChange = BackupPlanOptions & PlannedBackupContents & { readonly method: 'files' }

@@ -10,8 +10,8 @@ export function buildCancelDeploymentPlan(
   cluster: DcosPlan['cluster'],
   action: ActionOf<'cancel-deployment'>,
 ): DcosPlan {
-  const apps = formatShortList(action.changes.map(({ id }) => id))
-  const title = `${action.how === 'stop' ? 'Stop' : 'Roll back'} the deployment of ${apps}`
+  const appIdsText = formatShortList(action.changes.map(({ id }) => id))
+  const title = `${action.how === 'stop' ? 'Stop' : 'Roll back'} the deployment of ${appIdsText}`
   return {
     format: 1,
     runbook: 'cancel-deployment',

@@ -55,9 +55,9 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
   const { timeouts, newMachines, edits, standalone } = options
   const oldNodes = listRunning(firstMove.before)
   const newNodes = listRunning(applyMove(lastMove.before, lastMove))
-  const isIn = (kind: MembershipMove['kind'], node: NodeName) =>
-    moves.some(move => move.kind === kind && move.nodes.includes(node))
-  const members = oldNodes.filter(node => isIn('restart', node) || isIn('retire', node))
+  const isInMove = (moveKind: MembershipMove['kind'], node: NodeName) =>
+    moves.some(move => move.kind === moveKind && move.nodes.includes(node))
+  const members = oldNodes.filter(node => isInMove('restart', node) || isInMove('retire', node))
   const readyCheck = { ask: 'members-ready', members, room: 0, listsMayDiffer: true } as const
   return {
     ...buildCommonMemberPlanFields(options),
@@ -69,13 +69,13 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
         ...(members.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', readyCheck, timeouts.cluster)] : []),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
-      trialStage(oldNodes.filter(node => isIn('restart', node)).map(node => ({ node }))),
+      trialStage(oldNodes.filter(node => isInMove('restart', node)).map(node => ({ node }))),
       stage('backup', 'Take a backup', options.backup),
-      ...newMachines.map(machine => buildInstallStage(machine, options)),
+      ...newMachines.map(newMachine => buildInstallStage(newMachine, options)),
       ...moves.flatMap((move, index) => stageBuilders[move.kind](`${move.kind}-${index + 1}`, move, options)),
       stage('after', 'Check the ensemble', [
         ...[...edits.keys()]
-          .filter(node => !isIn('start', node) && node !== standalone)
+          .filter(node => !isInMove('start', node) && node !== standalone)
           .flatMap(node => editSteps(node, options)),
         listsGate(newNodes, [lastMove.list], options),
         inSyncGate(newNodes, lastMove.list, options),
@@ -105,13 +105,13 @@ function buildInstallStage({ node, copy, install }: NewMachine, options: Members
 
 const stageBuilders: Record<
   MembershipMove['kind'],
-  (id: string, move: MembershipMove, options: MembershipOptions) => Stages
+  (stageId: string, move: MembershipMove, options: MembershipOptions) => Stages
 > = {
-  start: (id, { nodes: [node = ''], list, before }, options) => {
+  start: (stageId, { nodes: [node = ''], list, before }, options) => {
     const nodes = [...listRunning(before), node]
-    const title = isVoter(list, node) ? `Start ${node}` : `Let ${node} fetch the data, without a vote`
+    const stageTitle = isVoter(list, node) ? `Start ${node}` : `Let ${node} fetch the data, without a vote`
     return [
-      stage(id, title, [
+      stage(stageId, stageTitle, [
         emptyGate('empty', node, options),
         step('start', `Start ${node}`, { do: 'set-server-list', node, list, donor: options.donor }),
         canElectGate(nodes, list, options),
@@ -125,12 +125,12 @@ const stageBuilders: Record<
     ]
   },
   restart: buildRestartStages,
-  reconfig: (id, move, options) => {
+  reconfig: (stageId, move, options) => {
     const { nodes, list, before } = move
     // After an abandoned run, `before.list` may have the new server already.
     const from = listLeaderLists(move).at(-1) ?? before.list
     return [
-      stage(id, `Change the list to ${describeList(list)}`, [
+      stage(stageId, `Change the list to ${describeList(list)}`, [
         canElectGate(nodes, list, options),
         step('reconfig', 'Send reconfig', { do: 'reconfig', nodes, from, to: list }),
         listsGate(nodes, [list], options),
@@ -138,30 +138,30 @@ const stageBuilders: Record<
       ]),
     ]
   },
-  retire: (id, { nodes, list, before }, options) =>
+  retire: (stageId, { nodes, list, before }, options) =>
     nodes.map(node => {
-      const stayers = listRunning(before).filter(name => listNames(list).includes(name))
+      const remainingNodes = listRunning(before).filter(serverName => listNames(list).includes(serverName))
       const freedId = before.list.find(({ name }) => name === node)?.id ?? 0
-      const lists = before.listsByNode.get(stayers[0] ?? '') ?? []
-      return stage(`${id}-${node}`, `Retire ${node}`, [
-        listsGate(stayers, lists, options),
+      const serverLists = before.listsByNode.get(remainingNodes[0] ?? '') ?? []
+      return stage(`${stageId}-${node}`, `Retire ${node}`, [
+        listsGate(remainingNodes, serverLists, options),
         ...omitFalse(
           !options.unreachableNodes.includes(node) &&
             step('retire', `Stop and disable ${node}`, { do: 'retire-server', node }),
         ),
         step('file', `Remove ${node} from the cluster file`, { do: 'edit-cluster-file', node, edit: null, freedId }),
         // Up to its stop, it may have been one of the few that have a write.
-        inSyncGate(stayers, list, options),
+        inSyncGate(remainingNodes, list, options),
       ])
     }),
 }
 
 /** No gate stands before the rollout, since a resume would ask it again while the lists differ. */
-function buildRestartStages(id: string, move: MembershipMove, options: MembershipOptions): Stages {
+function buildRestartStages(stageId: string, move: MembershipMove, options: MembershipOptions): Stages {
   const { list, before, isPromotion } = move
   const { timeouts } = options
   const nodes = listRunning(before)
-  const restartParts = (node: NodeName, restart: Step<Action>, newList: ServerList) => [
+  const buildParts = (node: NodeName, restartStep: Step<Action>, newServerList: ServerList) => [
     listsGate(nodes, listListsDuring(move), options),
     canElectGate(nodes, list, options),
     gate(
@@ -170,29 +170,29 @@ function buildRestartStages(id: string, move: MembershipMove, options: Membershi
       { ask: 'server-can-stop', node, nodes, lists: listLeaderLists(move), isOutageAccepted: causesOutage(move) },
       timeouts.cluster,
     ),
-    restart,
+    restartStep,
     // A server that was alone may have an id now, without which no login knows it.
     ...(before.list.length === 1 ? list.flatMap(({ name }) => editSteps(name, options)) : []),
     gate(
       'joined',
       `${node} is in sync, or waits for the others to get its list`,
-      { ask: 'server-has-joined', node, nodes, list: newList },
+      { ask: 'server-has-joined', node, nodes, list: newServerList },
       { ...timeouts.master, every: 1 },
     ),
   ]
   const handOverStages = listOutgoingVoters(move).map(node => {
-    const action = { do: 'set-server-list', node, list: before.list, onlyIfLeading: true } as const
-    const restart = step('restart', `Restart ${node} if it leads`, action)
-    return stage(`${id}-${node}`, `Let another server than ${node} lead`, restartParts(node, restart, before.list))
+    const restartAction = { do: 'set-server-list', node, list: before.list, onlyIfLeading: true } as const
+    const restart = step('restart', `Restart ${node} if it leads`, restartAction)
+    return stage(`${stageId}-${node}`, `Let another server than ${node} lead`, buildParts(node, restart, before.list))
   })
   const lanes = move.nodes.map(node =>
-    lane(node, restartParts(node, step('restart', `Restart ${node}`, { do: 'set-server-list', node, list }), list)),
+    lane(node, buildParts(node, step('restart', `Restart ${node}`, { do: 'set-server-list', node, list }), list)),
   )
   const syncedNodes = nodes.filter(node => move.nodes.includes(node) || hasSameRole(move, node))
   return [
     ...handOverStages,
-    stage(id, isPromotion ? `Give ${move.nodes[0]} its role` : `Change the list to ${describeList(list)}`, [
-      rolling(`members-${id}`, 'Members', oneNodeAtATime('by-rank', timeouts.cluster), lanes),
+    stage(stageId, isPromotion ? `Give ${move.nodes[0]} its role` : `Change the list to ${describeList(list)}`, [
+      rolling(`members-${stageId}`, 'Members', oneNodeAtATime('by-rank', timeouts.cluster), lanes),
       ...(isPromotion ? [] : [inSyncGate(syncedNodes, list, options)]),
     ]),
   ]
@@ -201,20 +201,20 @@ function buildRestartStages(id: string, move: MembershipMove, options: Membershi
 /** True if a server that the move does not restart has the role already that the new list gives it. */
 const hasSameRole = ({ before, list }: MembershipMove, node: NodeName): boolean =>
   listNames(list).includes(node) &&
-  (before.listsByNode.get(node) ?? []).every(ownList => isVoter(ownList, node) === isVoter(list, node))
+  (before.listsByNode.get(node) ?? []).every(ownServerList => isVoter(ownServerList, node) === isVoter(list, node))
 
 const describeList = (list: ServerList): string =>
   formatFullList(list.map(({ name, weight, isObserver }) => (weight === 0 || isObserver ? `${name} (no vote)` : name)))
 
 function editSteps(node: NodeName, { edits }: MembershipOptions): readonly Step<Action>[] {
-  const edit = edits.get(node)
-  return edit ? [editClusterFileStep(node, edit)] : []
+  const memberEdit = edits.get(node)
+  return memberEdit ? [editClusterFileStep(node, memberEdit)] : []
 }
 
-const emptyGate = (id: string, node: NodeName, { timeouts }: MembershipOptions): Gate<Check> =>
+const emptyGate = (gateId: string, node: NodeName, { timeouts }: MembershipOptions): Gate<Check> =>
   forbidOverride(
     'Its data could replace that of the ensemble.',
-    gate(id, `${node} has no data`, { ask: 'machine-is-empty', node }, { ...timeouts.cluster, steady: 0 }),
+    gate(gateId, `${node} has no data`, { ask: 'machine-is-empty', node }, { ...timeouts.cluster, steady: 0 }),
   )
 
 const listsGate = (

@@ -17,5 +17,5 @@ export const oneNodeAtATime = (order: 'by-rank' | 'as-listed', timing: GateTimin
   ({ order, atMost: 1, canaries: 0, soak: 0, budget: { failures: 0 }, patience: timing }) as const
 
 /** Returns the rules of a rollout that works on several nodes at once, in any order. */
-export const nodesInParallel = (atMost: number, failures: number, timing: GateTiming) =>
-  ({ order: 'any', atMost, canaries: 0, soak: 0, budget: { failures }, patience: timing }) as const
+export const nodesInParallel = (atMost: number, maxFailures: number, timing: GateTiming) =>
+  ({ order: 'any', atMost, canaries: 0, soak: 0, budget: { failures: maxFailures }, patience: timing }) as const

@@ -35,52 +35,52 @@ interface ConfigureOptions extends MemberRolloutOptions {
   readonly notes: readonly Note[]
 }
 
-export function buildConfigurePlan(members: readonly MemberChanges[], options: ConfigureOptions): DcosPlan {
+export function buildConfigurePlan(memberChanges: readonly MemberChanges[], options: ConfigureOptions): DcosPlan {
   const { cluster, timeouts, repairs } = options
-  const names = members.map(({ node }) => node)
+  const memberNames = memberChanges.map(({ node }) => node)
   const commonFields = { ...buildCommonMemberPlanFields(options), runbook: 'configure-members' } as const
-  if (members.length === 0)
+  if (memberChanges.length === 0)
     return {
       ...commonFields,
       title: `Check ${cluster.name}, where no setting changes`,
       ...toNoteFields(options.notes),
       stages: nonEmptyStages(stage('after', 'Check the ensemble', [membersServeGate(options.allMembers, timeouts)])),
     }
-  const settingsGate = (id: string, title: string, { node, changes }: MemberChanges): Gate<Check> =>
-    gate(id, title, { ask: 'member-has-settings', node, changes }, { ...timeouts.cluster, steady: 0 })
-  const hasNewSettingsGate = (id: string, { node, changes }: MemberChanges): Gate<Check> =>
-    settingsGate(id, `${node} has the new settings`, {
+  const buildSettingsGate = (gateId: string, gateTitle: string, { node, changes }: MemberChanges): Gate<Check> =>
+    gate(gateId, gateTitle, { ask: 'member-has-settings', node, changes }, { ...timeouts.cluster, steady: 0 })
+  const buildNewSettingsGate = (gateId: string, { node, changes }: MemberChanges): Gate<Check> =>
+    buildSettingsGate(gateId, `${node} has the new settings`, {
       node,
-      changes: changes.map(change => ({ ...change, from: change.to })),
+      changes: changes.map(settingChange => ({ ...settingChange, from: settingChange.to })),
     })
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
-  const downNodes = names.filter(node => repairs?.downNodes.includes(node))
-  const work = members.map(member => ({
+  const downNodes = memberNames.filter(node => repairs?.downNodes.includes(node))
+  const memberWork = memberChanges.map(member => ({
     node: member.node,
     gates: [
       ...(downNodes.length > 0 && !downNodes.includes(member.node) ? [trialStartGate([toTrial(member)])] : []),
-      settingsGate('as-planned', `Nobody else has changed these keys on ${member.node}`, member),
+      buildSettingsGate('as-planned', `Nobody else has changed these keys on ${member.node}`, member),
     ],
     restart: step('configure', `Configure ${member.node}`, { do: 'configure-member', ...member }),
     afterRestart: member.move ? [editClusterFileStep(member.node, member.move.to)] : [],
     // That unit's start script is in the data folder.
     postParts: [
-      hasNewSettingsGate('has-settings', member),
+      buildNewSettingsGate('has-settings', member),
       ...(member.move && options.withoutUnit.includes(member.node) ? [installZookeeperUnitStep(member.node)] : []),
     ],
   }))
   const reportNotes = omitFalse(
-    members.some(({ move }) => move) &&
+    memberChanges.some(({ move }) => move) &&
       'The data is copied. The old folders keep theirs as version-2.moved-*, for you to delete.',
-    members.some(({ move }) => move && move.from.dataLogDir === move.to.dataDir) &&
+    memberChanges.some(({ move }) => move && move.from.dataLogDir === move.to.dataDir) &&
       'Warning: with the old zoo.cfg, a server would start without its logs, and lose writes.',
   )
   return {
     ...commonFields,
     reportNotes,
-    title: `Configure ZooKeeper on ${formatFullList(names)} of ${cluster.name}`,
+    title: `Configure ZooKeeper on ${formatFullList(memberNames)} of ${cluster.name}`,
     ...toNoteFields([
-      ...describeChanges(members).map(changeNote),
+      ...describeChanges(memberChanges).map(changeNote),
       ...reportNotes.map(changeNote),
       ...options.notes,
       configManagementNote,
@@ -89,15 +89,15 @@ export function buildConfigurePlan(members: readonly MemberChanges[], options: C
     ]),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
-        membersReadyGate(names, 0, timeouts),
+        membersReadyGate(memberNames, 0, timeouts),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
-      trialStage(downNodes.length > 0 ? [] : members.map(toTrial)),
+      trialStage(downNodes.length > 0 ? [] : memberChanges.map(toTrial)),
       stage('backup', 'Take a backup', options.backup),
-      stage('members', `Configure ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
+      stage('members', `Configure ${rolloutOrderTitle}`, [buildMemberRollout(memberWork, options)]),
       stage('after', 'Check the ensemble', [
-        membersServeGate(names, timeouts),
-        ...members.map(member => hasNewSettingsGate(`settings-of-${member.node}`, member)),
+        membersServeGate(memberNames, timeouts),
+        ...memberChanges.map(member => buildNewSettingsGate(`settings-of-${member.node}`, member)),
       ]),
     ),
   }
@@ -110,14 +110,14 @@ const toTrial = ({ node, changes }: MemberChanges): MemberTrial => ({
 })
 
 /** Members with the same change share a line. */
-function describeChanges(members: readonly MemberChanges[]): readonly string[] {
-  const entries = members.flatMap(({ node, changes }) =>
+function describeChanges(memberChanges: readonly MemberChanges[]): readonly string[] {
+  const nodeChanges = memberChanges.flatMap(({ node, changes }) =>
     changes.map(({ key, from, to }) => ({
       node,
       text: `${to === null ? `No ${key}` : `${key}=${to}`} (${from === null ? 'new' : `was ${from}`})`,
     })),
   )
-  return [...Map.groupBy(entries, ({ text }) => text)].map(([text, group]) =>
-    group.length === members.length ? text : `${text} on ${formatFullList(group.map(({ node }) => node))}`,
+  return [...Map.groupBy(nodeChanges, ({ text }) => text)].map(([text, group]) =>
+    group.length === memberChanges.length ? text : `${text} on ${formatFullList(group.map(({ node }) => node))}`,
   )
 }

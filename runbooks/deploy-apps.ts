@@ -48,7 +48,7 @@ export interface DeployAppsOptions {
   readonly title: string
   /** The source of the definitions, as shown in messages, such as `the backup`. */
   readonly origin: string
-  readonly sourceOf: (id: string) => AppDefinitionSource
+  readonly sourceOf: (appId: string) => AppDefinitionSource
   /** True if Marathon should roll back a deployment that takes too long. */
   readonly rollBack?: boolean
   /** The blue-green settings, by app id, for apps whose new version first runs beside the old one. */
@@ -63,7 +63,7 @@ export interface DeployAppsOptions {
 
 export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
   const { cluster, runbook, title, origin, sourceOf, blueGreen, mode, timeouts } = options
-  const goesBack = options.rollBack ? ({ rollBack: true } as const) : {}
+  const rollBackField = options.rollBack ? ({ rollBack: true } as const) : {}
   const { before = [], after = [], removed: removedGroups = [] } = options.groups ?? {}
   // Sort against all apps, because a dependency can lead through an app that doesn't change.
   const appsToDeploy = sortByDependencies(
@@ -96,16 +96,16 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       stage(
         'groups',
         'Prepare groups',
-        before.map(group => groupStep(group, within)),
+        before.map(groupChange => groupStep(groupChange, within)),
       ),
       stage(
         'apps',
         'Deploy apps and pods one at a time, dependencies first',
         appsToDeploy.flatMap(app => {
           const { kind, id, status, version } = app
-          const side = blueGreen?.get(id)
-          if (side && version !== null)
-            return buildBlueGreenSteps({ ...app, version }, sourceOf(id), side, timeouts.agent)
+          const blueGreenOptions = blueGreen?.get(id)
+          if (blueGreenOptions && version !== null)
+            return buildBlueGreenSteps({ ...app, version }, sourceOf(id), blueGreenOptions, timeouts.agent)
           return [
             step(toPartId(id), `${status === 'missing' ? 'Create' : 'Update'} ${id}`, {
               do: 'put-app',
@@ -114,7 +114,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
               source: sourceOf(id),
               was: status === 'missing' ? null : version,
               within,
-              ...goesBack,
+              ...rollBackField,
             }),
           ]
         }),
@@ -134,7 +134,7 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       stage(
         'group-settings',
         'Update the settings of groups',
-        after.map(group => groupStep(group, within)),
+        after.map(groupChange => groupStep(groupChange, within)),
       ),
       stage(
         'afterwards',
@@ -147,11 +147,11 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
 
 function groupStep({ isNew, ...group }: MarathonGroupChange, timeoutSeconds: number) {
   const { id, enforceRole, dependencies } = group
-  const settings = omitFalse(
+  const settingTexts = omitFalse(
     enforceRole !== undefined && `enforceRole ${enforceRole}`,
     dependencies !== undefined && `depends on ${formatShortList(dependencies) || 'nothing'}`,
   )
-  return step(toPartId(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...settings].join(', '), {
+  return step(toPartId(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...settingTexts].join(', '), {
     do: 'put-group',
     ...group,
     within: timeoutSeconds,
@@ -161,38 +161,38 @@ function groupStep({ isNew, ...group }: MarathonGroupChange, timeoutSeconds: num
 export function selectAppsToDeploy<T extends { readonly id: string }>(
   wantedApps: readonly T[],
   comparedApps: readonly ComparedApp[],
-  mode: RestoreMode,
+  restoreMode: RestoreMode,
 ): readonly T[] {
-  const ids = new Set(comparedApps.filter(app => shouldDeploy(app, mode)).map(({ id }) => id))
-  return wantedApps.filter(({ id }) => ids.has(id))
+  const idsToDeploy = new Set(comparedApps.filter(app => shouldDeploy(app, restoreMode)).map(({ id }) => id))
+  return wantedApps.filter(({ id }) => idsToDeploy.has(id))
 }
 
-const shouldDeploy = ({ status }: ComparedApp, mode: RestoreMode): boolean =>
-  status === 'missing' || (status === 'differs' && mode !== 'merge')
+const shouldDeploy = ({ status }: ComparedApp, restoreMode: RestoreMode): boolean =>
+  status === 'missing' || (status === 'differs' && restoreMode !== 'merge')
 const shouldRemove = ({ status }: ComparedApp, mode: RestoreMode): boolean => status === 'surplus' && mode === 'mirror'
 
 const getIds = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
   apps.filter(app => app.kind === kind).map(({ id }) => id)
 
 /** Turns the app id `/shop/web` into the step id `shop/web`. The slash comes back when the stage's id is prefixed. */
-const toPartId = (id: string): string => id.slice(1)
+const toPartId = (appId: string): string => appId.slice(1)
 
 function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode, origin: string): readonly Note[] {
-  const withStatus = (status: ComparedApp['status']) => comparedApps.filter(app => app.status === status)
+  const withStatus = (wantedStatus: ComparedApp['status']) => comparedApps.filter(app => app.status === wantedStatus)
   const missingApps = withStatus('missing')
   const changedApps = withStatus('differs')
   const surplusApps = withStatus('surplus')
-  const sameApps = withStatus('same')
+  const unchangedApps = withStatus('same')
   const formatApps = (apps: readonly ComparedApp[]) =>
     formatShortList(apps.map(app => `${app.id} (${formatCount(app.instancesThen, 'instance')})`))
   const appsToDeploy = comparedApps.filter(app => shouldDeploy(app, mode))
   const appsToRemove = comparedApps.filter(app => shouldRemove(app, mode))
-  const sum = (apps: readonly ComparedApp[], side: 'instancesNow' | 'instancesThen') =>
-    apps.reduce((total, app) => total + app[side], 0)
+  const sumInstances = (apps: readonly ComparedApp[], countField: 'instancesNow' | 'instancesThen') =>
+    apps.reduce((instanceTotal, app) => instanceTotal + app[countField], 0)
   const instancesAfter =
-    sum(comparedApps, 'instancesNow') -
-    sum([...appsToDeploy, ...appsToRemove], 'instancesNow') +
-    sum(appsToDeploy, 'instancesThen')
+    sumInstances(comparedApps, 'instancesNow') -
+    sumInstances([...appsToDeploy, ...appsToRemove], 'instancesNow') +
+    sumInstances(appsToDeploy, 'instancesThen')
   return omitFalse<Note>(
     missingApps.length > 0 && changeNote(`Will create: ${formatApps(missingApps)}.`),
     ...(mode === 'merge' ? [] : changedApps.map(describeUpdate).map(changeNote)),
@@ -205,18 +205,18 @@ function describeChanges(comparedApps: readonly ComparedApp[], mode: RestoreMode
       ),
     surplusApps.length > appsToRemove.length &&
       `Not in ${origin}, and kept (--how mirror would delete them): ${formatShortList(surplusApps.map(({ id }) => id))}.`,
-    sameApps.length > 0 && `Same as in ${origin}: ${formatShortList(sameApps.map(({ id }) => id))}.`,
-    changeNote(`Instances: ${sum(comparedApps, 'instancesNow')} now, ${instancesAfter} afterwards.`),
+    unchangedApps.length > 0 && `Same as in ${origin}: ${formatShortList(unchangedApps.map(({ id }) => id))}.`,
+    changeNote(`Instances: ${sumInstances(comparedApps, 'instancesNow')} now, ${instancesAfter} afterwards.`),
     ...appsToDeploy.flatMap(app => (app.needs.length > 0 ? [`${app.id} needs ${app.needs.join('; ')}.`] : [])),
   )
 }
 
 function describeUpdate(app: ComparedApp): string {
-  const onlyScaled = app.fields.every(field => field === 'instances' || field === 'scaling')
-  const tasks = onlyScaled
+  const isOnlyScaled = app.fields.every(field => field === 'instances' || field === 'scaling')
+  const taskFateText = isOnlyScaled
     ? 'running tasks are kept'
     : `${app.instancesNow === 1 ? 'its task is' : `its ${app.instancesNow} tasks are`} replaced`
-  return `Will update: ${app.id}: ${formatChangedFields(app)}; ${tasks}.`
+  return `Will update: ${app.id}: ${formatChangedFields(app)}; ${taskFateText}.`
 }
 
 const formatChangedFields = ({ fields, instancesNow, instancesThen: wanted }: ComparedApp): string =>

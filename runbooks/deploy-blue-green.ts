@@ -8,8 +8,8 @@ import { changeNote, toNoteFields } from '../src/plan/notes.ts'
 import type { Gate, GateTiming } from '../src/plan/types.ts'
 import { resumablePlanFields } from './common.ts'
 
-/** Returns the id of the temporary app that runs the new version until app `id` is updated. */
-export const getNextVersionAppId = (id: string): string => `${id}-next`
+/** Returns the id of the temporary app that runs the new version until app `appId` is updated. */
+export const getNextVersionAppId = (appId: string): string => `${appId}-next`
 
 export interface BlueGreenOptions {
   /** The number of canary instances to run before the operator decides; undefined for no canary. */
@@ -30,49 +30,49 @@ interface ReplacedApp {
  * traffic under a temporary id, then replaces the old version under the app's own id, and takes the traffic back.
  */
 export function buildBlueGreenSteps(
-  { id, version, instancesNow, instancesThen: fullCount }: ReplacedApp,
+  { id, version, instancesNow, instancesThen: wantedInstances }: ReplacedApp,
   source: AppDefinitionSource,
   { canary, balancers }: BlueGreenOptions,
   timing: GateTiming,
 ) {
-  const nextId = getNextVersionAppId(id)
-  const part = (name: string) => `${id.slice(1)}/${name}`
+  const nextAppId = getNextVersionAppId(id)
+  const part = (partName: string) => `${id.slice(1)}/${partName}`
   const app = { kind: 'app', within: timing.within } as const
-  const settledGate = (name: string, appId: string) =>
+  const buildSettledGate = (name: string, appId: string) =>
     gate(part(name), `All instances of ${appId} are healthy`, { ask: 'apps-settled', apps: [appId], pods: [] }, timing)
-  const trafficGate = (name: string, targetId: string, instances: number, drainedId: string | null) =>
+  const buildTrafficGate = (gateName: string, targetAppId: string, instanceCount: number, drainedId: string | null) =>
     gate(
-      part(name),
-      formatTrafficTitle(targetId, drainedId),
-      buildMarathonLbTrafficCheck(targetId, instances, drainedId, balancers),
+      part(gateName),
+      formatTrafficTitle(targetAppId, drainedId),
+      buildMarathonLbTrafficCheck(targetAppId, instanceCount, drainedId, balancers),
       timing,
     )
   return [
-    step(part('start'), `Start the new version of ${id} beside the old one, as ${nextId}`, {
+    step(part('start'), `Start the new version of ${id} beside the old one, as ${nextAppId}`, {
       do: 'start-beside',
       ...app,
-      id: nextId,
+      id: nextAppId,
       beside: id,
-      instances: canary ?? fullCount,
+      instances: canary ?? wantedInstances,
       source,
       was: version,
     }),
-    settledGate('started', nextId),
+    buildSettledGate('started', nextAppId),
     ...(canary === undefined
       ? []
       : [
-          trafficGate('canary', nextId, canary, null),
+          buildTrafficGate('canary', nextAppId, canary, null),
           canaryDecisionGate(part('decision'), id, canary, instancesNow),
-          step(part('all'), `Start all ${fullCount} instances of ${nextId}`, {
+          step(part('all'), `Start all ${wantedInstances} instances of ${nextAppId}`, {
             do: 'scale-app',
             ...app,
-            id: nextId,
-            instances: fullCount,
+            id: nextAppId,
+            instances: wantedInstances,
             was: null,
           }),
-          settledGate('all-started', nextId),
+          buildSettledGate('all-started', nextAppId),
         ]),
-    trafficGate('moved', nextId, fullCount, id),
+    buildTrafficGate('moved', nextAppId, wantedInstances, id),
     step(part('stop'), `Stop the old version of ${id}`, { do: 'scale-app', ...app, id, instances: 0, was: version }),
     step(part('replace'), `Start the new version as ${id}`, {
       do: 'put-app',
@@ -81,11 +81,11 @@ export function buildBlueGreenSteps(
       source,
       was: version,
       rollBack: true,
-      after: nextId,
+      after: nextAppId,
     }),
-    settledGate('replaced', id),
-    trafficGate('moved-back', id, fullCount, nextId),
-    step(part('remove'), `Delete ${nextId}`, { do: 'remove-app', ...app, id: nextId, was: null }),
+    buildSettledGate('replaced', id),
+    buildTrafficGate('moved-back', id, wantedInstances, nextAppId),
+    step(part('remove'), `Delete ${nextAppId}`, { do: 'remove-app', ...app, id: nextAppId, was: null }),
   ]
 }
 
@@ -95,18 +95,18 @@ const formatTrafficTitle = (to: string, drained: string | null): string =>
 const buildMarathonLbTrafficCheck = (
   app: string,
   instances: number,
-  drainedId: string | null,
+  drainedAppId: string | null,
   balancers: readonly string[],
-): Check => ({ ask: 'gets-traffic', app, instances, drained: drainedId, balancers })
+): Check => ({ ask: 'gets-traffic', app, instances, drained: drainedAppId, balancers })
 
 /**
  * Returns the gate that waits for the operator to accept the canary. The gate is checked only once, without polling.
  */
-const canaryDecisionGate = (id: string, app: string, instances: number, total: number): Gate<Check> =>
+const canaryDecisionGate = (gateId: string, app: string, instances: number, totalInstances: number): Gate<Check> =>
   gate(
-    id,
+    gateId,
     `Pause until you decide whether the new version of ${app} replaces the old one`,
-    { ask: 'operator-agrees', app, canary: getNextVersionAppId(app), instances, of: total },
+    { ask: 'operator-agrees', app, canary: getNextVersionAppId(app), instances, of: totalInstances },
     { within: 0, every: 1, steady: 0 },
   )
 
@@ -128,30 +128,30 @@ export interface AppRollbackOptions {
 /** Rolls an app back to the version that ran before an unfinished blue-green or canary deployment. */
 export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
   const { cluster, app: id, version, instances, hasTraffic, balancers, timing } = options
-  const nextId = getNextVersionAppId(id)
-  const app = { kind: 'app', within: timing.within } as const
-  const healthyGate = () =>
+  const nextAppId = getNextVersionAppId(id)
+  const appFields = { kind: 'app', within: timing.within } as const
+  const buildHealthyGate = () =>
     gate('healthy', `All instances of ${id} are healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, timing)
   return {
     ...resumablePlanFields('roll-back-app', cluster),
     title: `Return ${id} of ${cluster.name} to the version before`,
     ...toNoteFields([
       changeNote(`Version ${version}, instances: ${instances}.`),
-      `Connections to ${nextId} are not waited for: its instances get the time to stop that the app sets.`,
+      `Connections to ${nextAppId} are not waited for: its instances get the time to stop that the app sets.`,
     ]),
     accepted: [],
     stages: nonEmptyStages(
       stage('old-version', 'Start the old version where it was stopped', [
-        step('return', `Return ${id} to version ${version}`, { do: 'return-to-version', ...app, id, version }),
-        healthyGate(),
+        step('return', `Return ${id} to version ${version}`, { do: 'return-to-version', ...appFields, id, version }),
+        buildHealthyGate(),
       ]),
       stage('new-version', 'Remove the new version', [
         ...(hasTraffic
           ? [
-              step('one', `Keep one instance of ${nextId}, so that the others of ${id} get traffic`, {
+              step('one', `Keep one instance of ${nextAppId}, so that the others of ${id} get traffic`, {
                 do: 'scale-app',
-                ...app,
-                id: nextId,
+                ...appFields,
+                id: nextAppId,
                 instances: 1,
                 was: null,
               }),
@@ -163,8 +163,8 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
               ),
             ]
           : []),
-        step('remove', `Delete ${nextId}`, { do: 'remove-app', ...app, id: nextId, was: null }),
-        healthyGate(),
+        step('remove', `Delete ${nextAppId}`, { do: 'remove-app', ...appFields, id: nextAppId, was: null }),
+        buildHealthyGate(),
       ]),
     ),
   }

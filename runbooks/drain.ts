@@ -39,13 +39,13 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
 
 export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
   const { cluster, masters, agents, endingTasks, timeouts } = options
-  const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
+  const agentNamesText = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
     ...resumablePlanFields('drain-agents', cluster),
-    title: `Drain ${names} of ${cluster.name}`,
+    title: `Drain ${agentNamesText} of ${cluster.name}`,
     accepted: [],
     summary: {
-      title: endingTasks.length === 0 ? `No task runs on ${names}` : `These tasks on ${names} end`,
+      title: endingTasks.length === 0 ? `No task runs on ${agentNamesText}` : `These tasks on ${agentNamesText} end`,
       lines: [...endingTasks, ...(options.hasOthers ? [] : ['NO OTHER AGENT is active: nothing can start elsewhere'])],
     },
     ...toNoteFields([
@@ -113,10 +113,10 @@ export interface ActivateAgentsOptions extends CommonOptions {
 
 export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPlan {
   const { cluster, masters, agents, timeouts } = options
-  const names = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
+  const agentNamesText = collapseNameRanges(agents.map(({ name }) => name)).join(', ')
   return {
     ...resumablePlanFields('activate-agents', cluster),
-    title: `Activate ${names} of ${cluster.name}`,
+    title: `Activate ${agentNamesText} of ${cluster.name}`,
     accepted: [],
     ...toNoteFields([
       `Now: ${agents.map(({ name, standing }) => `${name} ${standing}`).join(', ')}.`,

@@ -86,11 +86,11 @@ export const healthyAsBeforeGate = (
   timing: GateTiming,
   { otherAgents = [], unreachable = [] }: BaselineExclusions = {},
 ): CheckGate => {
-  const toBaseline = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
+  const toBaselineAgents = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
   const baseline = {
     frameworkId,
-    agents: toBaseline(agents),
-    ...(otherAgents.length > 0 && { otherAgents: toBaseline(otherAgents) }),
+    agents: toBaselineAgents(agents),
+    ...(otherAgents.length > 0 && { otherAgents: toBaselineAgents(otherAgents) }),
     ...(unreachable.length > 0 && { unreachable }),
     apps,
   }
@@ -125,8 +125,8 @@ export const mastersCanStartGate = (
 /** Stands right before the step that writes, so that a resume asks it again. Returns no gate for no applications. */
 export function applicationsStoppedGates(applications: readonly StoppedApplication[], timing: GateTiming): CheckGate[] {
   if (applications.length === 0) return []
-  const names = formatFullList(applications.map(({ name }) => name))
-  const title = `${names} ${applications.length === 1 ? 'is' : 'are'} still stopped`
+  const applicationsText = formatFullList(applications.map(({ name }) => name))
+  const title = `${applicationsText} ${applications.length === 1 ? 'is' : 'are'} still stopped`
   const check = { ask: 'applications-stopped', applications } as const
   return [
     forbidOverride(

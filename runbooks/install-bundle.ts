@@ -75,7 +75,7 @@ export const buildServeBundleSteps = ({ genconf, name }: BundleLocation): readon
 export const buildFinishUpgradePlan = (
   cluster: DcosPlan['cluster'],
   bundle: BundleLocation,
-  version: string,
+  dcosVersion: string,
 ): DcosPlan => ({
   format: 1,
   runbook: 'finish-upgrade',
@@ -83,7 +83,7 @@ export const buildFinishUpgradePlan = (
   lock: 'reading',
   onFailure: 'end',
   cluster,
-  title: `Serve DC/OS ${version} to new nodes of ${cluster.name}`,
+  title: `Serve DC/OS ${dcosVersion} to new nodes of ${cluster.name}`,
   notes: [],
   accepted: [],
   stages: nonEmptyStages(stage('bundle', 'Exchange the files on the bootstrap host', buildServeBundleSteps(bundle))),

@@ -64,7 +64,7 @@ export function buildDcosMaintenancePlan(work: MaintenanceWork, options: DcosMai
   const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const masterLanes = masters.map(master => lane(master.name, buildMasterLane(master, work, options)))
   const agentLanes = agents.map(agent => lane(agent.name, buildAgentLane(agent, work, options)))
-  const agentRules = {
+  const agentRolloutRules = {
     order: 'as-listed',
     atMost,
     canaries,
@@ -99,7 +99,7 @@ export function buildDcosMaintenancePlan(work: MaintenanceWork, options: DcosMai
       stage('masters', 'Maintain the masters one at a time, leaders last', [
         rolling('masters', 'Masters', oneNodeAtATime('by-rank', timeouts.cluster), masterLanes),
       ]),
-      stage('agents', 'Maintain the agents', [rolling('agents', 'Agents', agentRules, agentLanes)]),
+      stage('agents', 'Maintain the agents', [rolling('agents', 'Agents', agentRolloutRules, agentLanes)]),
       stage('after', 'Compare with the cluster before', [
         healthyAsBeforeGate(agents, marathon, timeouts.agent, { otherAgents }),
       ]),
@@ -118,22 +118,22 @@ function dockerGate({ name: node, version }: NodeWithVersion, work: MaintenanceW
 function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options: DcosMaintenanceOptions): LaneParts {
   const { name: node, version } = master
   const { allMasters, timeouts } = options
-  const withGates = (outage: Step<Action>): LaneParts =>
+  const wrapInGates = (outageStep: Step<Action>): LaneParts =>
     buildMasterParts(
       node,
       allMasters,
       'all-known',
-      { step: () => outage, version: () => version, reinstalls: false },
+      { step: () => outageStep, version: () => version, reinstalls: false },
       timeouts,
     )
   const rebootParts = [
     ...survivesRebootGates([node], work, timeouts.cluster),
-    ...withGates(rebootStep(node, work)),
+    ...wrapInGates(rebootStep(node, work)),
     databasesReplicatedGate(allMasters, timeouts.master),
   ]
   return [
     ...(work.command
-      ? [...withGates(commandStep(node, work.command)), dockerGate(master, work, timeouts.cluster)]
+      ? [...wrapInGates(commandStep(node, work.command)), dockerGate(master, work, timeouts.cluster)]
       : []),
     ...(work.reboot === 'never' ? [] : aroundReboot(rebootParts)),
     hostChangesGate(node, work, timeouts.cluster),
@@ -143,23 +143,23 @@ function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options
 function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: DcosMaintenanceOptions): LaneParts {
   const { name: node, id, version } = agent
   const { tasksFate, marathon, tolerance, tasks, timeouts } = options
-  const canStart = agentCanStartGate(node, version, false, timeouts.cluster)
-  const canLoseTasks = gate(
+  const canStartGate = agentCanStartGate(node, version, false, timeouts.cluster)
+  const taskLossGate = gate(
     'can-lose-tasks',
     `Apps and services can do without ${node}`,
     { ask: 'can-lose-tasks', node, id, ...tolerance },
     timeouts.agent,
   )
-  const isDrained = gate(
+  const drainedGate = gate(
     'drained',
     `Every task on ${node} has ended`,
     { ask: 'agent-standing', node, id, is: 'drained' },
     timeouts.agent,
   )
   const baseline = listAppsMissingTasks(marathon.apps)
-  const takeOutOfService = {
-    drained: [canLoseTasks, step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: null }), isDrained],
-    ended: [canLoseTasks],
+  const partsByTasksFate = {
+    drained: [taskLossGate, step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: null }), drainedGate],
+    ended: [taskLossGate],
     kept: [
       gate('apps-no-worse', 'Apps are as healthy as before', { ask: 'apps-no-worse', node, baseline }, timeouts.agent),
     ],
@@ -167,22 +167,22 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
   const rebootParts = [
     ...survivesRebootGates([node], work, timeouts.cluster),
     // The command, or a pause after it, may have changed the answers.
-    ...(work.command ? [canStart, tasksFate === 'drained' ? isDrained : canLoseTasks] : []),
+    ...(work.command ? [canStartGate, tasksFate === 'drained' ? drainedGate : taskLossGate] : []),
     rebootStep(node, work),
     // CoreOS and Flatcar get their new Docker with the boot.
     dockerGate(agent, work, timeouts.agent),
   ]
-  const activate = [
+  const activationParts = [
     step('activate', `Activate ${node}`, { do: 'activate-agent', node, id }),
     agentActiveGate('active', node, id, timeouts.agent),
   ]
-  const ownApps = marathon.apps.filter(app => agent.workloads.includes(app.id))
+  const appsOnAgent = marathon.apps.filter(app => agent.workloads.includes(app.id))
   return [
-    canStart,
-    ...takeOutOfService[tasksFate],
+    canStartGate,
+    ...partsByTasksFate[tasksFate],
     ...(work.command ? [commandStep(node, work.command), dockerGate(agent, work, timeouts.cluster)] : []),
     // An update of Docker may leave its daemon stopped, while the agent runs on.
-    ...(work.reboot === 'never' ? [{ ...canStart, id: `patched-${canStart.id}` }] : aroundReboot(rebootParts)),
+    ...(work.reboot === 'never' ? [{ ...canStartGate, id: `patched-${canStartGate.id}` }] : aroundReboot(rebootParts)),
     nodeHealthyGate(node, 'agent', { version: () => version }, timeouts.agent),
     gate(
       'agent-registered',
@@ -190,10 +190,10 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
       { ask: 'agent-registered', node, id, asksAgent: true },
       timeouts.agent,
     ),
-    ...(tasksFate === 'drained' && !isAgentDeactivated(agent) ? activate : []),
+    ...(tasksFate === 'drained' && !isAgentDeactivated(agent) ? activationParts : []),
     ...(tasksFate === 'kept' ? [tasksKeptGate(`${node} has kept its tasks`, [agent], tasks, timeouts.cluster)] : []),
     {
-      ...healthyAsBeforeGate([agent], { ...marathon, apps: ownApps }, timeouts.agent),
+      ...healthyAsBeforeGate([agent], { ...marathon, apps: appsOnAgent }, timeouts.agent),
       title: 'Its apps are as healthy as before',
     },
     ...agent.services.map(app =>
@@ -204,15 +204,15 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
 }
 
 function describeAgents({ agents, tasksFate }: DcosMaintenanceOptions): readonly Note[] {
-  const workloads = formatShortList([...new Set(agents.flatMap(agent => agent.workloads))])
+  const workloadsText = formatShortList([...new Set(agents.flatMap(agent => agent.workloads))])
   const deactivatedNames = agents.filter(isAgentDeactivated).map(({ name }) => name)
-  const fates = {
+  const noteByTasksFate = {
     drained: 'Each agent is drained, so its tasks end and start again elsewhere.',
     kept: 'The agents are not drained. Their tasks keep running, unless your command ends them.',
-    ended: `Before DC/OS 2.0, Mesos can't drain. Each reboot ends the tasks on that agent${workloads && `: ${workloads}`}.`,
+    ended: `Before DC/OS 2.0, Mesos can't drain. Each reboot ends the tasks on that agent${workloadsText && `: ${workloadsText}`}.`,
   }
   return omitFalse<Note>(
-    stopNote(fates[tasksFate]),
+    stopNote(noteByTasksFate[tasksFate]),
     deactivatedNames.length > 0 &&
       `Not activated afterwards, because not active now: ${formatShortList(deactivatedNames)}.`,
   )

@@ -73,32 +73,32 @@ export function buildMemberMaintenancePlan(work: MaintenanceWork, options: Membe
 
 function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMaintenanceOptions): LaneParts {
   const { members, timeouts, withBroker, kafkaRoots: roots } = options
-  const kafkaGates = (id: string): readonly Gate<Check>[] =>
+  const buildKafkaGates = (id: string): readonly Gate<Check>[] =>
     withBroker.includes(node) && roots.length > 0
       ? [gate(id, "Kafka's replicas are in sync", { ask: 'kafka-in-sync', roots }, { ...timeouts.master, steady: 0 })]
       : []
-  const parts: LaneParts[] = []
+  const partGroups: LaneParts[] = []
   if (work.command) {
     const restart = step('command', `Patch ${node}`, { do: 'run-install-command', node, ...work.command })
-    parts.push(
-      buildMemberParts({ node, gates: kafkaGates('kafka'), restart, mustStaySame: true }, options, members.length),
+    partGroups.push(
+      buildMemberParts({ node, gates: buildKafkaGates('kafka'), restart, mustStaySame: true }, options, members.length),
     )
   }
   if (work.reboot !== 'never') {
-    const trial = work.command ? [trialStartGate([{ node }])] : []
-    const gates = [...survivesRebootGates([node], work, timeouts.cluster), ...trial, ...kafkaGates('kafka')]
+    const trialGates = work.command ? [trialStartGate([{ node }])] : []
+    const gates = [...survivesRebootGates([node], work, timeouts.cluster), ...trialGates, ...buildKafkaGates('kafka')]
     const rebootParts = buildMemberParts({ node, gates, restart: rebootStep(node, work) }, options, members.length)
     // That comparison would report each unit that the boot has restarted.
-    parts.push(aroundReboot(rebootParts.filter(part => part.kind === 'step' || part.check.ask !== 'same-server')))
+    partGroups.push(aroundReboot(rebootParts.filter(part => part.kind === 'step' || part.check.ask !== 'same-server')))
   }
-  return [...parts.flat(), ...kafkaGates('kafka-back'), hostChangesGate(node, work, timeouts.cluster)]
+  return [...partGroups.flat(), ...buildKafkaGates('kafka-back'), hostChangesGate(node, work, timeouts.cluster)]
 }
 
 function describeBrokers({ withBroker, kafkaRoots }: MemberMaintenanceOptions): readonly Note[] {
   if (withBroker.length === 0) return []
-  const consequence =
+  const replicaWaitText =
     kafkaRoots.length > 0
       ? 'Each waits until all replicas are in sync. A partition with one replica is offline while its broker is down.'
       : "dcosctl has not found them in this ensemble, so it can't wait for their replicas. Do that in a hook."
-  return [stopNote(`Kafka's brokers run on ${formatFullList(withBroker)}. ${consequence}`)]
+  return [stopNote(`Kafka's brokers run on ${formatFullList(withBroker)}. ${replicaWaitText}`)]
 }

@@ -24,8 +24,8 @@ export interface MaintenanceWork {
 export type LaneParts = readonly (Step<Action> | Gate<Check>)[]
 
 /** A node may go down twice, with the same gates. Those around its reboot get ids of their own. */
-export const aroundReboot = (parts: LaneParts): LaneParts =>
-  parts.map(part => (part.kind === 'gate' ? { ...part, id: `reboot-${part.id}` } : part))
+export const aroundReboot = (laneParts: LaneParts): LaneParts =>
+  laneParts.map(part => (part.kind === 'gate' ? { ...part, id: `reboot-${part.id}` } : part))
 
 export function rebootStep(node: NodeName, { reboot, bootSeconds }: MaintenanceWork): Step<Action> {
   const onlyIfNeeded = reboot === 'if-needed'
@@ -54,10 +54,10 @@ export function hostChangesGate(node: NodeName, work: MaintenanceWork, timing: G
 }
 
 export function formatMaintenanceTitle({ command, reboot, versionsByNode }: MaintenanceWork, cluster: string): string {
-  const nodes = collapseNameRanges([...versionsByNode.keys()].toSorted(compareNamesNaturally)).join(', ')
-  if (nodes === '')
+  const nodeNamesText = collapseNameRanges([...versionsByNode.keys()].toSorted(compareNamesNaturally)).join(', ')
+  if (nodeNamesText === '')
     return `Check ${cluster}, where no node ${!command && reboot === 'if-needed' ? 'needs a reboot' : 'can be maintained'}`
-  return `${command ? (reboot === 'never' ? 'Patch' : 'Patch and reboot') : 'Reboot'} ${nodes} of ${cluster}`
+  return `${command ? (reboot === 'never' ? 'Patch' : 'Patch and reboot') : 'Reboot'} ${nodeNamesText} of ${cluster}`
 }
 
 export const buildMaintenanceWorkNotes = ({ command, reboot, reason, jumpHosts }: MaintenanceWork): readonly Note[] =>
@@ -66,7 +66,7 @@ export const buildMaintenanceWorkNotes = ({ command, reboot, reason, jumpHosts }
     command !== undefined && changeNote('Your command runs as root on each node.'),
     reboot !== 'never' &&
       changeNote(`Each node is rebooted${reboot === 'if-needed' ? ' if its system asks for that' : ''}.`),
-    ...(reboot === 'never' ? [] : jumpHosts).map(node =>
-      stopNote(`${node} is your jump host. Until it is back, dcosctl reaches no node, and the run may pause.`),
+    ...(reboot === 'never' ? [] : jumpHosts).map(jumpHost =>
+      stopNote(`${jumpHost} is your jump host. Until it is back, dcosctl reaches no node, and the run may pause.`),
     ),
   )

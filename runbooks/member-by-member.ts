@@ -84,8 +84,8 @@ export const trialStartGate = (members: readonly MemberTrial[], version?: string
     { within: 0, every: 1800, steady: 0 },
   )
 
-export const trialStage = (members: readonly MemberTrial[], version?: string): Stage<Action, Check> =>
-  stage('start', 'Start a trial copy of each member', members.length > 0 ? [trialStartGate(members, version)] : [])
+export const trialStage = (trials: readonly MemberTrial[], version?: string): Stage<Action, Check> =>
+  stage('start', 'Start a trial copy of each member', trials.length > 0 ? [trialStartGate(trials, version)] : [])
 
 /** What the operator's command needs in a step. */
 export interface InstallCommand {
@@ -94,14 +94,14 @@ export interface InstallCommand {
 }
 
 export const buildMemberRollout = (
-  members: readonly MemberWork[],
+  memberWork: readonly MemberWork[],
   options: MemberRolloutOptions,
 ): RollingPart<Action, Check> =>
   rolling(
     'members',
     'Members',
     oneNodeAtATime('by-rank', options.timeouts.cluster),
-    members.map(member => lane(member.node, buildMemberParts(member, options, members.length))),
+    memberWork.map(member => lane(member.node, buildMemberParts(member, options, memberWork.length))),
   )
 
 export function buildMemberParts(
@@ -206,35 +206,35 @@ export const editClusterFileStep = (node: NodeName, edit: MemberEdit): Step<Acti
   step(`file-${node}`, `Write ${node} into the cluster file`, { do: 'edit-cluster-file', node, edit })
 
 export function buildMemberRestartPlan(
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
   notes: readonly Note[],
   options: MemberRolloutOptions,
-  install?: InstallCommand,
+  installCommand?: InstallCommand,
 ): DcosPlan {
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
-  const downNodes = names.filter(node => options.repairs?.downNodes.includes(node))
+  const downNodes = memberNames.filter(node => options.repairs?.downNodes.includes(node))
   // Any version will do: the restart may be what puts other programs to use.
-  const work = names.map(node => ({
+  const memberWork = memberNames.map(node => ({
     node,
     gates: downNodes.length > 0 && !downNodes.includes(node) ? [trialStartGate([{ node }])] : [],
-    restart: install
-      ? step('install', `Update ${node}`, { do: 'run-install-command', node, ...install })
+    restart: installCommand
+      ? step('install', `Update ${node}`, { do: 'run-install-command', node, ...installCommand })
       : restartMemberStep(node),
-    mustStaySame: install !== undefined,
+    mustStaySame: installCommand !== undefined,
   }))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'restart-members',
-    title: `Restart ZooKeeper on ${formatFullList(names)} of ${options.cluster.name}`,
+    title: `Restart ZooKeeper on ${formatFullList(memberNames)} of ${options.cluster.name}`,
     ...toNoteFields([...notes, ...buildMemberRolloutNotes(options)]),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
-        membersReadyGate(names, 0, options.timeouts),
+        membersReadyGate(memberNames, 0, options.timeouts),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
-      trialStage(downNodes.length > 0 ? [] : names.map(node => ({ node }))),
-      stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
-      stage('after', 'Check the ensemble', [membersServeGate(names, options.timeouts)]),
+      trialStage(downNodes.length > 0 ? [] : memberNames.map(node => ({ node }))),
+      stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(memberWork, options)]),
+      stage('after', 'Check the ensemble', [membersServeGate(memberNames, options.timeouts)]),
     ),
   }
 }

@@ -54,68 +54,68 @@ export const chooseLockModeByMasterCount = (masters: readonly unknown[]): DcosPl
 
 export const clusterHealthyGates = (
   masters: readonly NodeName[],
-  agents: readonly NodeName[] | 'all-known',
+  wantedAgents: readonly NodeName[] | 'all-known',
   timing: GateTiming,
 ): readonly Gate<Check>[] => [
   exhibitorAllServingGate(masters, timing),
   zookeeperQuorumGate(masters, timing),
-  ...mesosHealthyGates(masters, agents, timing),
+  ...mesosHealthyGates(masters, wantedAgents, timing),
   noDeploymentsGate(timing),
 ]
 
-/** Runs `work` on the masters in `nodes`, one at a time. `agents` are the agents that were active before. */
+/** Runs `nodeOperation` on the masters in `targetMasters`, one at a time. `activeAgents` are the agents that were active before. */
 export const buildMasterRollout = (
-  masters: readonly NodeName[],
-  nodes: readonly NodeName[],
-  agents: readonly NodeName[] | 'all-known',
-  work: PerNodeRolloutOperation,
+  allMasters: readonly NodeName[],
+  targetMasters: readonly NodeName[],
+  activeAgents: readonly NodeName[] | 'all-known',
+  nodeOperation: PerNodeRolloutOperation,
   timeouts: GateTimeouts,
 ): RollingPart<Action, Check> =>
   rolling(
     'masters',
     'Masters',
     oneNodeAtATime('by-rank', timeouts.cluster),
-    nodes.map(node => lane(node, buildMasterParts(node, masters, agents, work, timeouts))),
+    targetMasters.map(node => lane(node, buildMasterParts(node, allMasters, activeAgents, nodeOperation, timeouts))),
   )
 
 /** The step that takes a master down, with the gates before and after it. */
 export const buildMasterParts = (
   node: NodeName,
-  masters: readonly NodeName[],
-  agents: readonly NodeName[] | 'all-known',
-  work: PerNodeRolloutOperation,
+  allMasters: readonly NodeName[],
+  activeAgents: readonly NodeName[] | 'all-known',
+  nodeOperation: PerNodeRolloutOperation,
   timeouts: GateTimeouts,
 ): readonly (Step<Action> | Gate<Check>)[] => [
-  otherMastersHealthyGate(node, masters, timeouts.cluster),
-  mastersCanLeadGate(masters, timeouts.cluster, node),
-  mastersCanStartGate(`${node} can start again`, [node], work.reinstalls, timeouts.cluster),
-  work.step(node),
-  exhibitorAllServingGate(masters, timeouts.master),
+  otherMastersHealthyGate(node, allMasters, timeouts.cluster),
+  mastersCanLeadGate(allMasters, timeouts.cluster, node),
+  mastersCanStartGate(`${node} can start again`, [node], nodeOperation.reinstalls, timeouts.cluster),
+  nodeOperation.step(node),
+  exhibitorAllServingGate(allMasters, timeouts.master),
   registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
-  nodeHealthyGate(node, 'master', work, timeouts.master),
-  oneMesosLeaderGate(masters, timeouts.master),
+  nodeHealthyGate(node, 'master', nodeOperation, timeouts.master),
+  oneMesosLeaderGate(allMasters, timeouts.master),
   marathonConnectedGate(`Marathon answers on ${node}, and can launch tasks`, [node], timeouts.master),
   // Wait for the agents, which have to re-register with each new Mesos leader.
-  agentsRegisteredGate(agents, timeouts.master),
+  agentsRegisteredGate(activeAgents, timeouts.master),
 ]
 
 export const buildAgentRollout = (
   agents: readonly { readonly name: NodeName; readonly id: string }[],
   /** The state of the apps before the run changes anything. */
-  apps: readonly AppTaskCountBaseline[],
-  tasks: TaskFacts,
-  work: PerNodeRolloutOperation,
+  appBaselines: readonly AppTaskCountBaseline[],
+  taskFacts: TaskFacts,
+  nodeOperation: PerNodeRolloutOperation,
   { atMost, canaries, soak, failures }: AgentRolloutLimits,
   timeouts: GateTimeouts,
 ): RollingPart<Action, Check> => {
-  const baseline = listAppsMissingTasks(apps)
+  const baseline = listAppsMissingTasks(appBaselines)
   return rolling(
     'agents',
     'Agents',
     { order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: timeouts.cluster },
     agents.map(({ name: node, id }) =>
       lane(node, [
-        agentCanStartGate(node, work.version(node), work.reinstalls, timeouts.cluster),
+        agentCanStartGate(node, nodeOperation.version(node), nodeOperation.reinstalls, timeouts.cluster),
         // After the soak time, this gate shows whether the canary agents made any app less healthy.
         gate(
           'apps-no-worse',
@@ -125,19 +125,19 @@ export const buildAgentRollout = (
         ),
         tasksSurviveGate(
           node,
-          tasks,
-          work.reinstalls ? toUpgradeTarget(work.version(node), work.packages) : undefined,
+          taskFacts,
+          nodeOperation.reinstalls ? toUpgradeTarget(nodeOperation.version(node), nodeOperation.packages) : undefined,
           timeouts.agent,
         ),
-        work.step(node),
+        nodeOperation.step(node),
         gate(
           'agent-registered',
           `${node} is back in Mesos with its old id`,
           { ask: 'agent-registered', node, id },
           timeouts.agent,
         ),
-        nodeHealthyGate(node, 'agent', work, timeouts.agent),
-        tasksKeptGate(`${node} has kept the tasks of the plan`, [{ name: node, id }], tasks, timeouts.cluster),
+        nodeHealthyGate(node, 'agent', nodeOperation, timeouts.agent),
+        tasksKeptGate(`${node} has kept the tasks of the plan`, [{ name: node, id }], taskFacts, timeouts.cluster),
       ]),
     ),
   )
@@ -153,7 +153,7 @@ export function nodeHealthyGate(
   { version, packages }: Pick<PerNodeRolloutOperation, 'version' | 'packages'>,
   timing: GateTiming,
 ): Gate<Check> {
-  const check = { node, role, version: version(node), ...(packages !== undefined && { packages }) }
-  const title = `${node} runs ${check.version} and its checks pass`
-  return gate('node-is-well', title, { ask: 'node-is-well', ...check }, timing)
+  const checkFields = { node, role, version: version(node), ...(packages !== undefined && { packages }) }
+  const title = `${node} runs ${checkFields.version} and its checks pass`
+  return gate('node-is-well', title, { ask: 'node-is-well', ...checkFields }, timing)
 }

@@ -21,7 +21,7 @@ export interface PruneBackupsPlanOptions {
 
 export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPlan {
   const { cluster, store, rules, remove, leftovers, uploads, leftoversAfterSeconds: olderThanSeconds, notes } = options
-  const cancelUploads = step('uploads', 'Cancel unfinished uploads', {
+  const cancelUploadsStep = step('uploads', 'Cancel unfinished uploads', {
     do: 'discard-uploads',
     store,
     keys: uploads,
@@ -53,7 +53,7 @@ export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPla
             olderThan: olderThanSeconds,
           }),
         ),
-        ...(uploads.length === 0 ? [] : [cancelUploads]),
+        ...(uploads.length === 0 ? [] : [cancelUploadsStep]),
       ]),
     ),
   }

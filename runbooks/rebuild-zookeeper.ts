@@ -67,11 +67,11 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, st
   const { cluster, node, sourceNodes, minKib, notes, accepted, timeouts } = options
   const masters = [node]
   const sourcesText = formatFullList(sourceNodes)
-  const othersInSync = (id: string) =>
+  const buildOthersInSyncGate = (gateId: string) =>
     forbidOverride(
       `${node} starts with nothing, so writes that only ${node} has would be lost`,
       gate(
-        id,
+        gateId,
         `ZooKeeper is healthy and in sync on ${sourcesText}`,
         { ask: 'others-can-fill', node, others: sourceNodes },
         timeouts.cluster,
@@ -85,7 +85,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, st
     title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${sourcesText}`,
     stages: nonEmptyStages(
       stage('preflight', `Check that the other ${nodeNoun}s can do without ${node}`, [
-        othersInSync('others-can-fill'),
+        buildOthersInSyncGate('others-can-fill'),
         ...gates,
       ]),
       stage('lay', 'Prepare an empty data folder', [
@@ -95,7 +95,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, st
       stage('swap', `Stop ZooKeeper on ${node} and switch to the empty folder`, [
         // Check the other servers again after ZooKeeper has stopped: they must have everything that this node wrote
         // until then.
-        { ...swapBlock, parts: [othersInSync('swap/others-can-fill'), ...swapBlock.parts] },
+        { ...swapBlock, parts: [buildOthersInSyncGate('swap/others-can-fill'), ...swapBlock.parts] },
       ]),
       stage('after', `Check that ${node} has the data of the others`, [
         memberSyncedGate(`${node} follows the leader and is in sync`, node, sourceNodes, timeouts.master),

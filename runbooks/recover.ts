@@ -70,15 +70,15 @@ const maxRegistrationBackoffSeconds = 60
 
 /** Returns a stage that runs each action on its node, all at the same time. */
 function onEachNode(
-  id: string,
-  title: string,
+  stageId: string,
+  stageTitle: string,
   actions: readonly (Action & { readonly node: NodeName })[],
   timing: GateTiming,
-  limit = maxNodesAtOnce,
+  maxConcurrency = maxNodesAtOnce,
 ): Stage<Action, Check> {
-  const concurrency = Math.min(actions.length, limit) || 1
-  const lanes = actions.map(action => lane(action.node, [step(id, title, action)]))
-  return stage(id, title, [rolling(id, title, nodesInParallel(concurrency, 0, timing), lanes)])
+  const concurrency = Math.min(actions.length, maxConcurrency) || 1
+  const lanes = actions.map(action => lane(action.node, [step(stageId, stageTitle, action)]))
+  return stage(stageId, stageTitle, [rolling(stageId, stageTitle, nodesInParallel(concurrency, 0, timing), lanes)])
 }
 
 export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
@@ -89,12 +89,12 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
   const addresses = options.formerAddresses
   const steady = Math.min(maxRegistrationBackoffSeconds, timeouts.master.within / 4)
   const lateAgentsTiming = { ...timeouts.cluster, within: timeouts.cluster.within + steady, steady }
-  const nodeStage = (id: string, name: string, actions: Parameters<typeof onEachNode>[2]) =>
-    onEachNode(id, name, actions, timeouts.cluster)
-  const release = (services: readonly HeldService[]) =>
+  const buildNodeStage = (stageId: string, stageTitle: string, nodeActions: Parameters<typeof onEachNode>[2]) =>
+    onEachNode(stageId, stageTitle, nodeActions, timeouts.cluster)
+  const buildReleaseActions = (services: readonly HeldService[]) =>
     masters.map(node => ({ do: 'release-services', node, services }) as const)
   // ZooKeeper comes last: a later recovery takes all data beside this cluster's ZooKeeper for this cluster's.
-  const kinds = [
+  const dataKinds = [
     { what: 'replicated-log', name: "Mesos' logs", lay: data.logs },
     ...(data.etcd ? [{ what: 'etcd', name: "etcd's data", lay: data.etcd } as const] : []),
     { what: 'zookeeper', name: "ZooKeeper's data", lay: data.zookeeper },
@@ -115,18 +115,18 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         gate('no-running-step', 'No step of another run still runs', { ask: 'no-running-step' }, timeouts.cluster),
       ]),
       // No ZooKeeper starts before all have the same data, since empty masters would outvote a survivor.
-      nodeStage('stop', 'Stop DC/OS, and keep it stopped', options.holds),
-      nodeStage('save', 'Save the surviving data', options.saveActions),
-      nodeStage('files', "Put the masters' own files back", options.files),
-      nodeStage('install', `Install DC/OS ${version}`, options.installs),
-      nodeStage(
+      buildNodeStage('stop', 'Stop DC/OS, and keep it stopped', options.holds),
+      buildNodeStage('save', 'Save the surviving data', options.saveActions),
+      buildNodeStage('files', "Put the masters' own files back", options.files),
+      buildNodeStage('install', `Install DC/OS ${version}`, options.installs),
+      buildNodeStage(
         'folders',
         'Prepare the data folders',
         masters.map(node => ({ do: 'prepare-data-folders', node, startsEmpty: options.startsEmpty }) as const),
       ),
       stage('data', 'Put the same data on every master', [
-        ...kinds.map(({ what, name, lay }) => step(`${what}/copy`, `Copy ${name}`, lay)),
-        ...kinds.map(({ what, name }) =>
+        ...dataKinds.map(({ what, name, lay }) => step(`${what}/copy`, `Copy ${name}`, lay)),
+        ...dataKinds.map(({ what, name }) =>
           step(`${what}/switch`, `Switch to ${name}`, { do: 'put-data-in-place', what, masters }),
         ),
       ]),
@@ -145,7 +145,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         timeouts.cluster,
         maxAgentsAtOnce,
       ),
-      nodeStage('start', 'Start ZooKeeper, the databases and Mesos', release(dataServices)),
+      buildNodeStage('start', 'Start ZooKeeper, the databases and Mesos', buildReleaseActions(dataServices)),
       stage('masters', 'Wait for the masters', [
         exhibitorAllServingGate(masters, timeouts.master),
         zookeeperQuorumGate(masters, timeouts.master),
@@ -158,7 +158,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
         'Restore the IAM database',
         iam ? buildRestoreIamParts({ masters, node: firstMaster, source: iam, timeouts }) : [],
       ),
-      nodeStage('cluster-id', 'Put the old cluster id back where an agent has lost it', options.resets),
+      buildNodeStage('cluster-id', 'Put the old cluster id back where an agent has lost it', options.resets),
       stage('agents', 'Wait for the agents', [
         gate(
           'returned',
@@ -178,7 +178,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
               ),
             ]),
       ]),
-      nodeStage('open', 'Start Marathon, Metronome and Admin Router', release(frontServices)),
+      buildNodeStage('open', 'Start Marathon, Metronome and Admin Router', buildReleaseActions(frontServices)),
       ...(calico ? [buildCalicoStage(masters, calico.source, timeouts.master)] : []),
       stage('after', 'Check the recovered cluster', [
         gate('marathon', 'One Marathon runs, with its tasks', options.marathon, timeouts.master),

@@ -56,24 +56,24 @@ export function buildReinstallMasterPlan(
 ): DcosPlan {
   const { masters, install, timeouts } = options
   const { node } = install
-  const peers = masters.filter(master => master !== node)
-  const othersAreHealthy = [
+  const otherMasters = masters.filter(master => master !== node)
+  const otherMasterGates = [
     ...[
       gate(
         'others-can-fill',
         'ZooKeeper: the other masters are in sync',
-        { ask: 'others-can-fill', node, others: peers },
+        { ask: 'others-can-fill', node, others: otherMasters },
         timeouts.cluster,
       ),
-      registrarRecoveredGate('Mesos: the other masters have their registrar logs', peers, timeouts.cluster),
+      registrarRecoveredGate('Mesos: the other masters have their registrar logs', otherMasters, timeouts.cluster),
     ].map(gate => forbidOverride(`${node} may start with nothing, and could outvote the last copy of the data`, gate)),
     gate(
       'databases',
       'Their other databases are healthy',
-      { ask: 'databases-healthy', masters: peers },
+      { ask: 'databases-healthy', masters: otherMasters },
       timeouts.cluster,
     ),
-    mastersCanLeadGate(peers, timeouts.cluster, node),
+    mastersCanLeadGate(otherMasters, timeouts.cluster, node),
   ]
   return buildPlan(
     options,
@@ -82,11 +82,11 @@ export function buildReinstallMasterPlan(
       "Put Exhibitor's TLS files back",
       tls ? [step('restore', `Copy them to ${node}`, { do: 'restore-exhibitor-tls', node, source: tls })] : [],
     ),
-    stage('preflight', `Check that the other masters can do without ${node}`, othersAreHealthy),
+    stage('preflight', `Check that the other masters can do without ${node}`, otherMasterGates),
     stage('install', 'Install DC/OS', [installStep(options)]),
     stage('after', `Check that ${node} is a full member again`, [
       exhibitorAllServingGate(masters, timeouts.master),
-      memberSyncedGate(`ZooKeeper on ${node} is in sync`, node, peers, timeouts.master),
+      memberSyncedGate(`ZooKeeper on ${node} is in sync`, node, otherMasters, timeouts.master),
       registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
       healthyGate(options, 'master'),
       oneMesosLeaderGate(masters, timeouts.master),

@@ -48,15 +48,15 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
   const masters = sortLeadersLast(options.masters)
   const masterNames = masters.map(({ name }) => name)
   const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const versions = new Map([...masters, ...agents].map(({ name, version }) => [name, version]))
-  const names = [...versions.keys()].toSorted(compareNamesNaturally)
-  const work = (role: NodeRole): PerNodeRolloutOperation => ({
+  const versionByNode = new Map([...masters, ...agents].map(({ name, version }) => [name, version]))
+  const nodeNames = [...versionByNode.keys()].toSorted(compareNamesNaturally)
+  const buildOperation = (role: NodeRole): PerNodeRolloutOperation => ({
     step: node => step('restart', `Restart ${node}`, { do: 'restart-node', node, role }),
-    version: node => versions.get(node) ?? '',
+    version: node => versionByNode.get(node) ?? '',
     reinstalls: false,
   })
   // Don't require the chosen agents to be active: being inactive may be the reason for the restart.
-  const activeBefore = agents.every(({ standing }) => standing !== 'not active')
+  const activeAgents = agents.every(({ standing }) => standing !== 'not active')
     ? 'all-known'
     : otherAgents.map(({ name }) => name)
   // When masters restart, every agent has to find a new leader, so compare all agents.
@@ -68,9 +68,9 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
     onFailure: 'pause',
     cluster,
     title:
-      names.length === 0
+      nodeNames.length === 0
         ? `Restart nothing on ${cluster.name}: Mesos lists no agents`
-        : `Restart DC/OS on ${collapseNameRanges(names).join(', ')} of ${cluster.name}`,
+        : `Restart DC/OS on ${collapseNameRanges(nodeNames).join(', ')} of ${cluster.name}`,
     ...summarizeEndingTasks(tasks),
     ...toNoteFields(
       omitFalse<Note>(
@@ -89,13 +89,13 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
       stage(
         'preflight',
         'Check that the cluster is healthy',
-        clusterHealthyGates(allMasters, activeBefore, timeouts.cluster),
+        clusterHealthyGates(allMasters, activeAgents, timeouts.cluster),
       ),
       stage('masters', 'Restart the masters one at a time, leaders last', [
-        buildMasterRollout(allMasters, masterNames, activeBefore, work('master'), timeouts),
+        buildMasterRollout(allMasters, masterNames, activeAgents, buildOperation('master'), timeouts),
       ]),
       stage('agents', 'Restart the agents', [
-        buildAgentRollout(agents, marathon.apps, tasks, work('agent'), options.limits, timeouts),
+        buildAgentRollout(agents, marathon.apps, tasks, buildOperation('agent'), options.limits, timeouts),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
         healthyAsBeforeGate(watchedAgents, marathon, timeouts.cluster, masters.length > 0 ? {} : { otherAgents }),
@@ -126,7 +126,7 @@ const serviceNames = {
 export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): DcosPlan {
   const { cluster, node, service, reason, timing, loss } = options
   const title = `Restart ${serviceNames[service]} on ${node}`
-  const check = { ask: 'service-answers', node, service } as const
+  const serviceCheck = { ask: 'service-answers', node, service } as const
   return {
     format: 1,
     runbook: 'restart-service',
@@ -148,14 +148,14 @@ export function buildRestartServiceOnNodePlan(options: RestartServiceOptions): D
     accepted: typeof loss === 'object' ? loss.accepted : [],
     stages: nonEmptyStages(
       stage('restart', title, [
-        gate('hangs', 'It does not answer', { ...check, answers: false }, { ...timing, within: 0, steady: 0 }),
+        gate('hangs', 'It does not answer', { ...serviceCheck, answers: false }, { ...timing, within: 0, steady: 0 }),
         step('restart', 'Restart it', {
           do: 'restart-node',
           node,
           role: service === 'agent' ? 'agent' : 'master',
           service,
         }),
-        gate('answers', 'It answers again', { ...check, answers: true }, timing),
+        gate('answers', 'It answers again', { ...serviceCheck, answers: true }, timing),
       ]),
     ),
   }

@@ -33,12 +33,12 @@ export function buildRestoreIamPlan(options: RestoreIamOptions): DcosPlan {
 /** Returns the parts of one stage. The first gate waits, because a new cluster needs a while to create the database. */
 export function buildRestoreIamParts(options: RestoreIamPartsOptions): readonly (Step<Action> | Gate<Check>)[] {
   const { masters, node, source, skipsDump, timeouts } = options
-  const saveCurrentDatabase = [
+  const saveDatabaseParts = [
     gate('answers', `The IAM database answers on ${node}`, { ask: 'iam-answers', node }, timeouts.master),
     step('save', `Save the current database on ${node}`, { do: 'save-iam', node }),
   ]
   return [
-    ...(skipsDump ? [] : saveCurrentDatabase),
+    ...(skipsDump ? [] : saveDatabaseParts),
     step('restore', `Load the backup's database on ${node}`, {
       do: 'restore-iam',
       node,

@@ -63,29 +63,29 @@ function describeChanges(
   comparedJobs: readonly ComparedJob[],
   jobsToPut: readonly ComparedJob[],
   jobsToRemove: readonly ComparedJob[],
-  mode: RestoreJobsOptions['how'],
+  restoreMode: RestoreJobsOptions['how'],
 ): readonly Note[] {
-  const withStatus = (status: ComparedJob['is']) => comparedJobs.filter(job => job.is === status)
-  const ids = (jobs: readonly ComparedJob[]) => formatShortList(jobs.map(({ id }) => id))
-  const changeTexts = withStatus('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
-  const line = (label: string, jobs: string, mark = (text: string): Note => text) =>
-    jobs !== '' && mark(`${label}: ${jobs}.`)
+  const filterByStatus = (wantedStatus: ComparedJob['is']) => comparedJobs.filter(job => job.is === wantedStatus)
+  const formatJobIds = (jobs: readonly ComparedJob[]) => formatShortList(jobs.map(({ id }) => id))
+  const changeTexts = filterByStatus('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
+  const buildNote = (notePrefix: string, jobsText: string, toNote = (noteText: string): Note => noteText) =>
+    jobsText !== '' && toNote(`${notePrefix}: ${jobsText}.`)
   const scheduledJobs = jobsToPut.filter(({ runsBy }) => runsBy.length > 0)
   return omitFalse<Note>(
     jobsToPut.length + jobsToRemove.length === 0 && changeNote('There is nothing to do.'),
-    line('Will create', ids(withStatus('missing')), changeNote),
-    line(
-      mode === 'merge' ? 'Different from the backup, and kept (--how overwrite would undo that)' : 'Will update',
+    buildNote('Will create', formatJobIds(filterByStatus('missing')), changeNote),
+    buildNote(
+      restoreMode === 'merge' ? 'Different from the backup, and kept (--how overwrite would undo that)' : 'Will update',
       formatShortList(changeTexts),
-      mode === 'merge' ? undefined : changeNote,
+      restoreMode === 'merge' ? undefined : changeNote,
     ),
-    line(
-      mode === 'mirror' ? 'Will delete' : 'Not in the backup, and kept (--how mirror would delete them)',
-      ids(withStatus('surplus')),
-      mode === 'mirror' ? lossNote : undefined,
+    buildNote(
+      restoreMode === 'mirror' ? 'Will delete' : 'Not in the backup, and kept (--how mirror would delete them)',
+      formatJobIds(filterByStatus('surplus')),
+      restoreMode === 'mirror' ? lossNote : undefined,
     ),
-    line('Same as in the backup', ids(withStatus('same'))),
-    line('Will run on schedule again', ids(scheduledJobs)),
+    buildNote('Same as in the backup', formatJobIds(filterByStatus('same'))),
+    buildNote('Will run on schedule again', formatJobIds(scheduledJobs)),
     jobsToPut.length > 0 && 'Jobs that are running now are not interrupted. The history of runs is not restored.',
   )
 }

@@ -16,25 +16,25 @@ export interface ClusterAndMasterNames {
 
 export function buildRestoreSubtreePlan(
   { cluster, masters }: ClusterAndMasterNames,
-  subtree: SubtreeRestore,
-  preview: readonly Note[],
+  subtreeRestore: SubtreeRestore,
+  previewNotes: readonly Note[],
   accepted: readonly AcceptedRisk[],
   timing: GateTiming,
   stoppedApps: readonly StoppedApplication[] = [],
 ): DcosPlan {
-  const { path, into, source } = subtree
+  const { path, into, source } = subtreeRestore
   const targetText = into === path ? path : `${path} into ${into}`
   return {
     ...resumablePlanFields('restore', cluster),
     title: `Restore ${targetText} of ${cluster.name} from ${source.backup}`,
-    ...toNoteFields(preview),
+    ...toNoteFields(previewNotes),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, timing)]),
       stage('subtree', 'Restore the subtree', [
         ...applicationsStoppedGates(stoppedApps, timing),
-        step('restore', `Restore ${targetText}`, { do: 'restore-subtree', ...subtree }),
-        gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtree }, timing),
+        step('restore', `Restore ${targetText}`, { do: 'restore-subtree', ...subtreeRestore }),
+        gate('as-backup', `${into} matches the backup`, { ask: 'subtree-as-backup', ...subtreeRestore }, timing),
       ]),
     ),
   }

@@ -88,7 +88,7 @@ export const buildStopReplaceDataStartBlock = (
   serviceName: string,
   { masters, timeouts }: Pick<ReplaceMasterDataOptions, 'masters' | 'timeouts'>,
 ) => {
-  const backAfterSeconds = timeouts.master.within
+  const autoStartSeconds = timeouts.master.within
   return {
     kind: 'during' as const,
     id: 'swap/while-stopped',
@@ -97,21 +97,21 @@ export const buildStopReplaceDataStartBlock = (
       do: 'stop-for-swap',
       what,
       masters,
-      backAfter: backAfterSeconds,
+      backAfter: autoStartSeconds,
     }),
     parts: [
-      step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: backAfterSeconds }),
+      step('swap/data', 'Switch to the new data', { do: 'swap-data', what, masters, backAfter: autoStartSeconds }),
     ],
     close: step('swap/start', `Start ${serviceName}`, { do: 'start-after-swap', what, masters }),
   }
 }
 
 export const readyForSwapGate = (
-  kind: RestoredDataKind,
+  dataKind: RestoredDataKind,
   { masters, version, minKib, timeouts }: ReplaceMasterDataOptions,
   title = `Reachable, on DC/OS ${version}, with enough disk space: ${masters.join(', ')}`,
 ): Gate<Check> =>
-  gate('ready', title, { ask: 'ready-for-swap', what: kind, masters, version, room: minKib }, timeouts.cluster)
+  gate('ready', title, { ask: 'ready-for-swap', what: dataKind, masters, version, room: minKib }, timeouts.cluster)
 
 export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'version'> {
   readonly withoutUnit: readonly NodeName[]

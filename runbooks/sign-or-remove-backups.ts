@@ -28,21 +28,21 @@ function buildPlan(
   act: 'sign-backup' | 'remove-named-backup',
   verb: string,
 ): DcosPlan {
-  const risk: AcceptedRisk = { what: act, by: user, reason }
-  const title = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
+  const acceptedRisk: AcceptedRisk = { what: act, by: user, reason }
+  const stageTitle = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
   return {
     format: 1,
     runbook: act,
     lock: 'none',
     onFailure: 'end',
     cluster,
-    title: `${title} of ${cluster.name} in ${store}`,
+    title: `${stageTitle} of ${cluster.name} in ${store}`,
     notes: [],
-    accepted: [risk],
+    accepted: [acceptedRisk],
     stages: nonEmptyStages(
       stage(
         'backup',
-        title,
+        stageTitle,
         backups.map(({ backup, manifest }) => step(backup, `${verb} ${backup}`, { do: act, store, backup, manifest })),
       ),
     ),

@@ -16,12 +16,12 @@ export const toUpgradeTarget = (version: string, packages: string | undefined): 
 /** Stands right before the step, since jobs start at any time. Their end is waited for. */
 export function tasksSurviveGate(
   node: NodeName,
-  tasks: TaskFacts,
+  taskFacts: TaskFacts,
   target: UpgradeTarget | undefined,
   timing: GateTiming,
 ): Gate<Check> {
-  const { acceptedFrameworks } = tasks
-  const accepted = tasks.accepted.get(node) ?? []
+  const { acceptedFrameworks } = taskFacts
+  const accepted = taskFacts.accepted.get(node) ?? []
   const title = `No task on ${node} ends unasked`
   const check = { ask: 'tasks-survive', node, accepted, acceptedFrameworks, ...(target && { target }) } as const
   return gate('tasks-survive', title, check, { ...timing, steady: 0 })
@@ -52,9 +52,9 @@ export function tasksKeptGate(
 
 export function summarizeEndingTasks({ ending, accepted, acceptedFrameworks }: TaskFacts): Pick<DcosPlan, 'summary'> {
   if (ending.length === 0) return {}
-  const isAccepted = ending.every(
+  const isLossAccepted = ending.every(
     ({ task, node }) => includesTask(accepted.get(node) ?? [], task) || acceptedFrameworks.includes(task.framework.id),
   )
-  const title = `${formatCount(ending.length, 'task')} will end${isAccepted ? '' : `, which needs --accept ${taskLossRisk}`}`
+  const title = `${formatCount(ending.length, 'task')} will end${isLossAccepted ? '' : `, which needs --accept ${taskLossRisk}`}`
   return { summary: { title, lines: describeTasks(ending) } }
 }

@@ -56,7 +56,7 @@ export interface EnsembleUpgradeOptions extends MemberRolloutOptions {
 
 export function buildEnsembleUpgradePlan(
   options: EnsembleUpgradeOptions,
-  backup: readonly PlanPart<Action, Check>[],
+  backupSteps: readonly PlanPart<Action, Check>[],
 ): DcosPlan {
   const { to, members, allMembers, timeouts } = options
   const stagingSteps = members.flatMap(({ node, install }) =>
@@ -77,7 +77,7 @@ export function buildEnsembleUpgradePlan(
     ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check that the ensemble is healthy and can be upgraded', preflightGates(options)),
-      stage('backup', 'Take a backup', [...backup, ...copyBackupSteps(options.copies)]),
+      stage('backup', 'Take a backup', [...backupSteps, ...copyBackupSteps(options.copies)]),
       stage('stage', 'Prepare the members while they keep running', [
         atOnce('archives', 'Unpacking', stagingSteps, 0, timeouts.cluster),
         ...options.withoutUnit.map(installZookeeperUnitStep),
@@ -123,66 +123,66 @@ const describeVersionStep = ({ cluster, members, to }: EnsembleUpgradeOptions): 
 
 function preflightGates(
   { to, members, allMembers, requiredKib, timeouts }: EnsembleUpgradeOptions,
-  cluster = timeouts.cluster,
+  clusterTiming = timeouts.cluster,
 ): readonly Gate<Check>[] {
-  const targets = members.map(({ node, install }) => ({
+  const targetMembers = members.map(({ node, install }) => ({
     node,
     ...('programs' in install && { programs: install.programs }),
   }))
   return [
-    membersServeGate(allMembers, { cluster }),
-    membersReadyGate(allMembers, requiredKib, { cluster }),
+    membersServeGate(allMembers, { cluster: clusterTiming }),
+    membersReadyGate(allMembers, requiredKib, { cluster: clusterTiming }),
     gate(
       'can-upgrade',
       `Settings and folders fit ${to}`,
-      { ask: 'members-can-upgrade', to, members: targets },
-      cluster,
+      { ask: 'members-can-upgrade', to, members: targetMembers },
+      clusterTiming,
     ),
   ]
 }
 
 const atOnce = (
-  id: string,
-  title: string,
-  steps: readonly { readonly node: NodeName; readonly work: Step<Action> }[],
-  failures: number,
+  rolloutId: string,
+  rolloutTitle: string,
+  nodeSteps: readonly { readonly node: NodeName; readonly work: Step<Action> }[],
+  maxFailures: number,
   timing: GateTiming,
 ): RollingPart<Action, Check> =>
   rolling(
-    id,
-    title,
-    nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, steps.length)), failures, timing),
-    steps.map(({ node, work }) => lane(node, [work])),
+    rolloutId,
+    rolloutTitle,
+    nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, nodeSteps.length)), maxFailures, timing),
+    nodeSteps.map(({ node, work }) => lane(node, [work])),
   )
 
 function upgradeWork(
   { node, from, lines, needsLogback: logback, install }: MemberUpgrade,
   { to, timeouts }: EnsembleUpgradeOptions,
 ): MemberWork {
-  const settings = step('settings', `Configure ${node}`, { do: 'add-settings', node, lines, logback })
-  const upgrade: Action =
+  const settingsStep = step('settings', `Configure ${node}`, { do: 'add-settings', node, lines, logback })
+  const upgradeAction: Action =
     'programs' in install
       ? { do: 'switch-programs', node, programs: install.programs }
       : { do: 'run-install-command', node, from, to, ...install }
-  const untrustSteps = [
+  const removeTrustSteps = [
     gate('has-snapshot', `${node} has written a snapshot`, { ask: 'member-has-snapshot', node }, timeouts.cluster),
     removeSettingsStep(node, [trustEmptySnapshotLine]),
   ]
   return {
     node,
     version: to,
-    preParts: lines.length > 0 || logback ? [settings] : [],
-    restart: step('upgrade', `Upgrade ${node}`, upgrade),
+    preParts: lines.length > 0 || logback ? [settingsStep] : [],
+    restart: step('upgrade', `Upgrade ${node}`, upgradeAction),
     mustStaySame: true,
-    postParts: lines.includes(trustEmptySnapshotLine) ? untrustSteps : [],
+    postParts: lines.includes(trustEmptySnapshotLine) ? removeTrustSteps : [],
   }
 }
 
 const removeSettingsStep = (node: NodeName, lines: readonly string[]): Step<Action> =>
   step('remove-settings', `Reconfigure ${node}`, { do: 'remove-settings', node, lines })
 
-export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, store: string): DcosPlan {
-  const steps = options.members.map(({ node, install }) => ({
+export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, storeLocation: string): DcosPlan {
+  const rehearsalSteps = options.members.map(({ node, install }) => ({
     node,
     work: step('rehearse', `Rehearse ${node}`, {
       do: 'rehearse-member',
@@ -201,10 +201,10 @@ export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, stor
     stages: nonEmptyStages(
       stage('cluster', 'Check the ensemble and the store', [
         ...preflightGates(options, singleAttempt),
-        storeWritableGate(store, singleAttempt),
+        storeWritableGate(storeLocation, singleAttempt),
       ]),
       stage('nodes', 'Run a step on every member that stops and installs nothing', [
-        atOnce('nodes', 'Members', steps, steps.length, singleAttempt),
+        atOnce('nodes', 'Members', rehearsalSteps, rehearsalSteps.length, singleAttempt),
       ]),
       upgradeTrialStage(options, true),
     ),
@@ -222,14 +222,14 @@ export interface MemberRollback {
 }
 
 export function buildEnsembleRollbackPlan(
-  members: readonly MemberRollback[],
+  memberRollbacks: readonly MemberRollback[],
   { run, notes, warnings }: { readonly run: string } & Pick<EnsembleUpgradeOptions, 'notes' | 'warnings'>,
   options: MemberRolloutOptions,
 ): DcosPlan {
   const { cluster, timeouts } = options
-  const work = members.map(({ node, lines, programs, isDown }): MemberWork => {
-    const settings = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
-    if (!programs) return { node, preParts: settings, restart: isDown ? restartMemberStep(node) : undefined }
+  const memberWork = memberRollbacks.map(({ node, lines, programs, isDown }): MemberWork => {
+    const settingsSteps = lines.length > 0 ? [removeSettingsStep(node, lines)] : []
+    if (!programs) return { node, preParts: settingsSteps, restart: isDown ? restartMemberStep(node) : undefined }
     const { version } = programs.to
     const readsDataGate = forbidOverride(
       `${version} would not start, or lose what it can't read`,
@@ -251,15 +251,15 @@ export function buildEnsembleRollbackPlan(
       version,
       gates: [readsDataGate, trialStartGate([{ node, programs }], version)],
       restart: rollbackStep,
-      postParts: settings,
+      postParts: settingsSteps,
     }
   })
-  const names = members.map(({ node }) => node)
-  const [version, ...otherVersions] = new Set(work.map(item => item.version))
+  const memberNames = memberRollbacks.map(({ node }) => node)
+  const [rollbackVersion, ...otherVersions] = new Set(memberWork.map(member => member.version))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'roll-back-ensemble',
-    title: `Roll back ${formatFullList(names)} of ${cluster.name}`,
+    title: `Roll back ${formatFullList(memberNames)} of ${cluster.name}`,
     ...toNoteFields([
       changeNote(`This undoes the upgrade of run ${run}.`),
       ...notes,
@@ -269,12 +269,12 @@ export function buildEnsembleRollbackPlan(
     ...(warnings.length > 0 && { reportNotes: warnings }),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
-        membersReadyGate(names, 0, timeouts),
+        membersReadyGate(memberNames, 0, timeouts),
         ...options.withoutUnit.map(installZookeeperUnitStep),
       ]),
-      stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(work, options)]),
+      stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(memberWork, options)]),
       stage('after', 'Check the ensemble', [
-        membersServeGate(names, timeouts, otherVersions.length === 0 ? version : undefined),
+        membersServeGate(memberNames, timeouts, otherVersions.length === 0 ? rollbackVersion : undefined),
       ]),
     ),
   }

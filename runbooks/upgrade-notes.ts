@@ -61,8 +61,8 @@ export const buildReconfigureNotes = ({ masters, agents }: ClusterFacts): readon
 const buildRebootNotes = (masters: readonly MasterFacts[]): readonly string[] =>
   masters.flatMap(({ name, reboots = [] }) =>
     reboots.map(
-      reboot =>
-        `${name} ${formatScheduledReboot(reboot)}. That could take a second master down. Cancel it first:  ${formatCancelRebootCommand(name, reboot)}`,
+      scheduledReboot =>
+        `${name} ${formatScheduledReboot(scheduledReboot)}. That could take a second master down. Cancel it first:  ${formatCancelRebootCommand(name, scheduledReboot)}`,
     ),
   )
 
@@ -75,11 +75,11 @@ export function buildDeactivatedAgentNotes(
   return agentsText === '' ? [] : [`Also ${verb}, and left as it is: ${agentsText}.`]
 }
 
-export const buildMaintenanceNotes = (agents: readonly string[] = []): readonly string[] =>
-  agents.length === 0
+export const buildMaintenanceNotes = (skippedAgents: readonly string[] = []): readonly string[] =>
+  skippedAgents.length === 0
     ? []
     : [
-        `Left out, since in maintenance: ${formatShortList(agents)}. Repeat the command for ${agents.length === 1 ? 'it' : 'them'} afterwards.`,
+        `Left out, since in maintenance: ${formatShortList(skippedAgents)}. Repeat the command for ${skippedAgents.length === 1 ? 'it' : 'them'} afterwards.`,
       ]
 
 /** Returns notes on the order in which masters go down, and the effect on the cluster. */
@@ -91,11 +91,11 @@ export function buildMasterOrderNotes(
   const order = sortLeadersLast(masters)
   const leaders = order.filter(({ leads }) => leads.length > 0)
   const failoverText = leaders.map(({ name, leads }) => `${formatServiceNames(leads)} (${name})`).join(', ')
-  const outage = `There is only one master: while it is ${verb}, the cluster has no ZooKeeper, no Mesos leader and no Marathon.`
+  const outageText = `There is only one master: while it is ${verb}, the cluster has no ZooKeeper, no Mesos leader and no Marathon.`
   const orderText = order.map(({ name, leads }) => `${name} (${describeLeaderRoles(leads)})`).join(', ')
   return omitFalse<Note>(
     order.length > 1 && `Order of the masters: ${orderText}. The order changes if other masters become leaders.`,
-    isOnlyMaster && stopNote(outage),
+    isOnlyMaster && stopNote(outageText),
     !isOnlyMaster && leaders.length > 0 && stopNote(`Expect fail-overs of a few seconds each: ${failoverText}.`),
   )
 }
@@ -161,12 +161,12 @@ const releaseNotes: readonly { readonly releases: readonly ReleaseRange[]; reado
   },
 ]
 
-/** Returns the release notes that apply to an upgrade from version `from` to version `to`. */
-export const getReleaseNotesForUpgrade = (from: string, to: string): readonly string[] =>
+/** Returns the release notes that apply to an upgrade from version `fromVersion` to version `to`. */
+export const getReleaseNotesForUpgrade = (fromVersion: string, to: string): readonly string[] =>
   releaseNotes
     .filter(({ releases }) =>
       releases.some(
-        ([first, before]) => isOlder(from, first) && !isOlder(to, first) && (!before || isOlder(to, before)),
+        ([first, before]) => isOlder(fromVersion, first) && !isOlder(to, first) && (!before || isOlder(to, before)),
       ),
     )
     .map(({ text }) => text)

@@ -31,16 +31,16 @@ export interface PackageUpgradeOptions {
   readonly timeoutSeconds: number
 }
 
-export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrade: PackageUpgradeOptions): DcosPlan {
-  const { id, from, oldVersion, source, hasPlans, timeouts, ignoredOptions } = upgrade
+export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, options: PackageUpgradeOptions): DcosPlan {
+  const { id, from, oldVersion, source, hasPlans, timeouts, ignoredOptions } = options
   const { name, version } = source.package
-  const masters = facts.masters.map(master => master.name)
+  const masterNames = facts.masters.map(master => master.name)
   const { frameworkId, apps } = facts.marathon
   const baseline = { frameworkId, agents: [], apps: apps.filter(app => app.id !== id) }
-  const healthyGate = (limit: GateTiming) =>
-    gate('healthy', `${id} is healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, limit)
-  const plans = (limit: GateTiming) =>
-    gate('plans', `${id} has deployed all its tasks`, { ask: 'plans-complete', app: id }, limit)
+  const buildHealthyGate = (timing: GateTiming) =>
+    gate('healthy', `${id} is healthy`, { ask: 'apps-settled', apps: [id], pods: [] }, timing)
+  const buildPlansGate = (timing: GateTiming) =>
+    gate('plans', `${id} has deployed all its tasks`, { ask: 'plans-complete', app: id }, timing)
   return {
     ...resumablePlanFields('upgrade-package', { name: facts.cluster.name, id: facts.cluster.id }),
     title: `Upgrade ${id} in ${facts.cluster.name} from ${name} ${from} to ${version}`,
@@ -50,22 +50,22 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
         lines: ignoredOptions,
       },
     }),
-    ...toNoteFields(buildNotes(upgrade)),
-    accepted: upgrade.accepted,
+    ...toNoteFields(buildNotes(options)),
+    accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', `Check the cluster and ${id}`, [
-        zookeeperQuorumGate(masters, timeouts.cluster),
-        oneMesosLeaderGate(masters, timeouts.cluster),
+        zookeeperQuorumGate(masterNames, timeouts.cluster),
+        oneMesosLeaderGate(masterNames, timeouts.cluster),
         gate(
           'one-version',
           'All masters run the same version',
-          { ask: 'one-version', nodes: masters },
+          { ask: 'one-version', nodes: masterNames },
           timeouts.cluster,
         ),
-        ...(hasPlans.before ? [plans(timeouts.cluster)] : []),
-        healthyGate(timeouts.cluster),
+        ...(hasPlans.before ? [buildPlansGate(timeouts.cluster)] : []),
+        buildHealthyGate(timeouts.cluster),
       ]),
-      stage('backup', 'Take a backup', buildBackupSteps(upgrade.backup, timeouts.cluster)),
+      stage('backup', 'Take a backup', buildBackupSteps(options.backup, timeouts.cluster)),
       // Never roll back automatically: the new version may already have converted its data.
       stage('package', `Upgrade ${id}`, [
         step('deploy', `Deploy ${name} ${version}`, {
@@ -76,16 +76,16 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, upgrad
           was: oldVersion,
           within: timeouts.agent.within,
         }),
-        ...(hasPlans.after ? [plans({ ...timeouts.agent, within: upgrade.timeoutSeconds })] : []),
-        healthyGate(timeouts.agent),
+        ...(hasPlans.after ? [buildPlansGate({ ...timeouts.agent, within: options.timeoutSeconds })] : []),
+        buildHealthyGate(timeouts.agent),
         gate('as-before', 'Other apps are as healthy as before', { ask: 'as-before', baseline }, timeouts.agent),
       ]),
     ),
   }
 }
 
-function buildNotes(upgrade: PackageUpgradeOptions): readonly Note[] {
-  const { id, from, source, changes, lost, ignoredOptions, canGoBack, remarks } = upgrade
+function buildNotes(upgradeOptions: PackageUpgradeOptions): readonly Note[] {
+  const { id, from, source, changes, lost, ignoredOptions, canGoBack, remarks } = upgradeOptions
   return omitFalse<Note>(
     changeNote(`Changes in its definition: ${changes.join(', ') || "only the package's labels"}.`),
     source.options

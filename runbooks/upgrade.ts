@@ -52,15 +52,15 @@ export interface UpgradeOptions {
 
 export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): DcosPlan {
   const { script, timeouts, tasks } = options
-  const masters = sortLeadersLast(facts.masters).map(({ name }) => name)
+  const masterNames = sortLeadersLast(facts.masters).map(({ name }) => name)
   const agents = facts.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const everyNode = [...masters, ...agents.map(({ name }) => name)]
+  const everyNode = [...masterNames, ...agents.map(({ name }) => name)]
   const isUpgrade = script.from !== script.to
-  const verb = isUpgrade ? 'Upgrade' : 'Reconfigure'
-  const newVersionGate = (title: string, nodes: readonly NodeName[]) =>
-    gate('one-version', title, { ask: 'one-version', nodes, version: script.to }, timeouts.cluster)
-  const work = (role: NodeRole): PerNodeRolloutOperation => ({
-    step: node => step('upgrade', `${verb} ${node}`, { do: 'upgrade-node', node, role, script }),
+  const titleVerb = isUpgrade ? 'Upgrade' : 'Reconfigure'
+  const buildVersionGate = (gateTitle: string, nodes: readonly NodeName[]) =>
+    gate('one-version', gateTitle, { ask: 'one-version', nodes, version: script.to }, timeouts.cluster)
+  const buildOperation = (role: NodeRole): PerNodeRolloutOperation => ({
+    step: node => step('upgrade', `${titleVerb} ${node}`, { do: 'upgrade-node', node, role, script }),
     version: () => script.to,
     reinstalls: true,
     packages: script.packages,
@@ -69,7 +69,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
   return {
     format: 1,
     runbook: isUpgrade ? 'upgrade' : 'reconfigure',
-    lock: chooseLockModeByMasterCount(masters),
+    lock: chooseLockModeByMasterCount(masterNames),
     onFailure: 'pause',
     cluster: facts.cluster,
     title: isUpgrade
@@ -83,7 +83,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     accepted: options.accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the cluster is healthy', [
-        ...readyForUpgradeGates(masters, timeouts.cluster),
+        ...readyForUpgradeGates(masterNames, timeouts.cluster),
         gate(
           'script-reachable',
           'Every node can download the upgrade script',
@@ -97,20 +97,20 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
         ...copyBackupSteps(options.copies),
       ]),
 
-      stage('masters', `${verb} the masters one at a time, the Mesos leader last`, [
-        buildMasterRollout(masters, masters, 'all-known', work('master'), timeouts),
-        newVersionGate(`All masters run ${script.to}`, masters),
+      stage('masters', `${titleVerb} the masters one at a time, the Mesos leader last`, [
+        buildMasterRollout(masterNames, masterNames, 'all-known', buildOperation('master'), timeouts),
+        buildVersionGate(`All masters run ${script.to}`, masterNames),
       ]),
 
       // Back up again: ZooKeeper and Mesos files only fit the version that wrote them, and the agents can take days.
       stage('backup-2', 'Back up the upgraded masters', isUpgrade ? secondBackupSteps(options) : []),
 
-      stage('agents', `${verb} the agents, starting with a canary`, [
-        buildAgentRollout(agents, facts.marathon.apps, tasks, work('agent'), options.agents, timeouts),
+      stage('agents', `${titleVerb} the agents, starting with a canary`, [
+        buildAgentRollout(agents, facts.marathon.apps, tasks, buildOperation('agent'), options.agents, timeouts),
       ]),
 
       stage('after', 'Compare with the cluster before the upgrade', [
-        newVersionGate(`Every node of the plan runs ${script.to}`, everyNode),
+        buildVersionGate(`Every node of the plan runs ${script.to}`, everyNode),
         healthyAsBeforeGate(agents, facts.marathon, timeouts.cluster, { unreachable: options.unreachable }),
         tasksKeptGate('No framework has lost a task', agents, tasks, timeouts.cluster),
         ...(options.bundle ? buildServeBundleSteps(options.bundle) : []),
@@ -135,11 +135,11 @@ const secondBackupSteps = ({ backup: { store, encryption }, copies }: UpgradeOpt
 
 export const copyBackupSteps = (
   to: readonly string[] = [],
-  selector: { readonly takenBy?: PartId } = {},
+  backupSelector: { readonly takenBy?: PartId } = {},
 ): readonly Step<Action>[] =>
   to.length === 0
     ? []
-    : [optionalStep(step('copy', `Copy it to ${to.join(', ')}`, { do: 'copy-backup', to, ...selector }))]
+    : [optionalStep(step('copy', `Copy it to ${to.join(', ')}`, { do: 'copy-backup', to, ...backupSelector }))]
 
 export interface UpgradeRehearsalOptions {
   readonly cluster: DcosPlan['cluster']
@@ -163,14 +163,14 @@ export const maxNodesAtOnce = 8
 export function buildUpgradeRehearsalPlan(options: UpgradeRehearsalOptions): DcosPlan {
   const { cluster, masters, agents, script, store, notes, acceptsTaskLoss = false } = options
   const rehearsalStep = (node: NodeName) => step('rehearse', `Rehearse ${node}`, { do: 'rehearse-node', node, script })
-  const target = toUpgradeTarget(script.to, script.packages)
+  const upgradeTarget = toUpgradeTarget(script.to, script.packages)
   const lanes = [
     ...masters.map(node => lane(node, [rehearsalStep(node)])),
     ...agents.map(node =>
       lane(node, [
         rehearsalStep(node),
         agentCanStartGate(node, script.to, true, singleAttempt),
-        ...(acceptsTaskLoss ? [] : [rehearseTasksGate(node, target, singleAttempt)]),
+        ...(acceptsTaskLoss ? [] : [rehearseTasksGate(node, upgradeTarget, singleAttempt)]),
       ]),
     ),
   ]

@@ -54,20 +54,20 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'there are findings at or above --fail-on' 
       '../../src/operations/apps/lint/command.ts'
     )
     if (flags.explain !== undefined) {
-      const rule = explainLintRule(flags.explain)
-      this.printResult(`${rule.id} (${rule.severity})\n${rule.why}`)
-      return rule
+      const explainedRule = explainLintRule(flags.explain)
+      this.printResult(`${explainedRule.id} (${explainedRule.severity})\n${explainedRule.why}`)
+      return explainedRule
     }
-    const files = argv.map(String)
+    const definitionPaths = argv.map(String)
     const { findings, workloads } = flags.live
-      ? await openClusterAndLint(flags, files)
-      : await lintAppFiles(files, flags)
+      ? await openClusterAndLint(flags, definitionPaths)
+      : await lintAppFiles(definitionPaths, flags)
     const { formatLintReport, toSarifReport } = await import('../../src/operations/apps/lint/report.ts')
     const { dcosctlVersion } = await import('../../src/base/version.ts')
     if (flags.format === 'sarif') this.printResult(JSON.stringify(toSarifReport(findings, dcosctlVersion), null, 2))
     else this.printResult(formatLintReport(findings, workloads, this.hasColours()))
-    const failure = lintFindingsError(findings, flags['fail-on'])
-    if (failure) this.showFailure(failure)
+    const findingsError = lintFindingsError(findings, flags['fail-on'])
+    if (findingsError) this.showFailure(findingsError)
     return { findings }
   }
 }

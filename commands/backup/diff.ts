@@ -45,8 +45,8 @@ With --json, the first line describes both sides, and each further line is one d
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { diffBackups } = await import('../../src/backup/diff/diff-backups.ts')
     await withCluster(flags, async ctx => {
-      const request = { ...withIdentity(flags), exitCode: flags['exit-code'], json: this.jsonEnabled() }
-      const error = await diffBackups(ctx, [args.before, args.after], request, process.stdout)
+      const diffOptions = { ...withIdentity(flags), exitCode: flags['exit-code'], json: this.jsonEnabled() }
+      const error = await diffBackups(ctx, [args.before, args.after], diffOptions, process.stdout)
       if (error) this.showFailure(error)
     })
   }

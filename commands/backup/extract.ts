@@ -53,13 +53,13 @@ ${formatExitCodeHelp({
     const { extractBackup } = await import('../../src/backup/extract/extract-backup.ts')
     const { loadTrustedBackup } = await import('../../src/operations/restore/trusted-backup.ts')
     const { to, 'age-identity': identity, accept = [], reason = '' } = flags
-    const risks = accept.map(risk => ({ what: risk, by: getUserName(), reason }))
-    return withCluster(flags, async mainCtx => {
-      const { backup, store } = await findStoreThatHasBackup(mainCtx, args.backup, flags.store)
-      const ctx = getContextForStore(mainCtx, store)
-      const { manifest } = await loadTrustedBackup(ctx, backup, risks)
-      const options = { names: args.objects ?? [], to, identity, unpack: !flags['no-unpack'] }
-      return this.report(await extractBackup(await ctx.store(), ctx.file.cluster.name, manifest, options))
+    const acceptedRisks = accept.map(riskName => ({ what: riskName, by: getUserName(), reason }))
+    return withCluster(flags, async mainStoreCtx => {
+      const { backup, store } = await findStoreThatHasBackup(mainStoreCtx, args.backup, flags.store)
+      const ctx = getContextForStore(mainStoreCtx, store)
+      const { manifest } = await loadTrustedBackup(ctx, backup, acceptedRisks)
+      const extractOptions = { names: args.objects ?? [], to, identity, unpack: !flags['no-unpack'] }
+      return this.report(await extractBackup(await ctx.store(), ctx.file.cluster.name, manifest, extractOptions))
     })
   }
 }

@@ -15,8 +15,8 @@ export default class BackupNotify extends BaseCommand {
     const deliveries = await testConfiguredNotifications(await loadConfig(flags), process.env)
     this.printResult(deliveries.map(({ to, trouble }) => `${trouble ? 'FAILED' : 'sent  '}  ${to}`).join('\n'))
     for (const { note } of deliveries) if (note) this.printNote(note)
-    const failure = failedNotificationsError(deliveries)
-    if (failure) this.showFailure(failure)
+    const deliveryError = failedNotificationsError(deliveries)
+    if (deliveryError) this.showFailure(deliveryError)
     return { deliveries }
   }
 }

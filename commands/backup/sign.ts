@@ -38,8 +38,8 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     if ((args.backup === undefined) !== Boolean(flags.all))
       throw usageError('Name one backup, or use --all.', suggest`see them all:  dcosctl backup list`)
     const { getContextForStore } = await import('../../src/cluster/context/stores.ts')
-    return withCluster(flags, async mainCtx => {
-      const ctx = getContextForStore(mainCtx, flags.store)
+    return withCluster(flags, async mainStoreCtx => {
+      const ctx = getContextForStore(mainStoreCtx, flags.store)
       if (args.backup === undefined) {
         const { ensureSigningKey } = await import('../../src/backup/create/signature-notes.ts')
         const { showOrRunPlan } = await import('../../src/runs/plan-and-run.ts')

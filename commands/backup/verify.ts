@@ -66,8 +66,8 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the backup is damaged, or there is none' }
   }
 
   async run() {
-    const { args, flags: typedFlags } = await this.parse(BackupVerify)
-    const flags = withIdentity(typedFlags)
+    const { args, flags: parsedFlags } = await this.parse(BackupVerify)
+    const flags = withIdentity(parsedFlags)
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { verifyBackupsInEveryStore } = await import('../../src/backup/verify/verify-backups.ts')
     const { findStoreThatHasBackup } = await import('../../src/backup/read/locate-backup.ts')

@@ -53,8 +53,8 @@ ${runExitCodesHelp}`
     const { listInstalledPackages, formatPackageList } = await import(
       '../../src/operations/frameworks/list-packages.ts'
     )
-    const list = await withCluster(flags, ctx => listInstalledPackages(ctx, flags.dcos))
-    this.printResult(formatPackageList(list, this.hasColours()))
-    return list
+    const packageList = await withCluster(flags, ctx => listInstalledPackages(ctx, flags.dcos))
+    this.printResult(formatPackageList(packageList, this.hasColours()))
+    return packageList
   }
 }

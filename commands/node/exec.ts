@@ -36,9 +36,9 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
   }
 
   async run() {
-    const separator = this.argv.indexOf('--')
-    const command = separator === -1 ? [] : this.argv.slice(separator + 1)
-    const { argv, flags } = await this.parse(NodeExec, separator === -1 ? this.argv : this.argv.slice(0, separator))
+    const dashIndex = this.argv.indexOf('--')
+    const command = dashIndex === -1 ? [] : this.argv.slice(dashIndex + 1)
+    const { argv, flags } = await this.parse(NodeExec, dashIndex === -1 ? this.argv : this.argv.slice(0, dashIndex))
     const { usageError } = await import('../../src/base/errors.ts')
     const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
@@ -50,19 +50,19 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
       throw usageError('There is no command to run.', suggest`put it after two dashes:  dcosctl node exec m1 -- uptime`)
     // Use at least 1 second, because the node treats a timeout of 0 as no limit.
     const timeoutSeconds = Math.max(1, parseDurationFlag('timeout', flags.timeout))
-    const order = { command, runAs: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
+    const execRequest = { command, runAs: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
     return withCluster(flags, async ctx => {
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
-      const results = await execOnNodes(ctx, nodes, order, result => {
-        if ('error' in result || this.jsonEnabled()) return
-        this.printResult(prefixLinesWithNode(result.node, result.stdout))
-        writeStderr(prefixLinesWithNode(result.node, result.stderr))
+      const nodeResults = await execOnNodes(ctx, nodes, execRequest, nodeResult => {
+        if ('error' in nodeResult || this.jsonEnabled()) return
+        this.printResult(prefixLinesWithNode(nodeResult.node, nodeResult.stdout))
+        writeStderr(prefixLinesWithNode(nodeResult.node, nodeResult.stderr))
       })
-      const failureText = formatExecFailures(results)
+      const failureText = formatExecFailures(nodeResults)
       if (failureText) writeStderr(`${failureText}\n`)
-      const failedCount = results.filter(hasExecFailed).length
+      const failedCount = nodeResults.filter(hasExecFailed).length
       process.exitCode = exitCodeForFailedNodes(failedCount)
-      return { failed: failedCount, nodes: results }
+      return { failed: failedCount, nodes: nodeResults }
     })
   }
 }

@@ -26,12 +26,12 @@ ${formatExitCodeHelp({ CHECK_FAILED: 'the agents are missing, because no Mesos m
     const { errorMessage, DcosctlError } = await import('../../src/base/errors.ts')
     const { toErrorJson } = await import('../../src/cli/failure.ts')
     return withCluster(flags, async ctx => {
-      const [masters, agents] = await Promise.allSettled([listMasters(ctx), listAgents(ctx)])
-      if (masters.status === 'rejected') throw masters.reason
-      const nodes = [...masters.value, ...(agents.status === 'fulfilled' ? agents.value : [])]
+      const [mastersResult, agentsResult] = await Promise.allSettled([listMasters(ctx), listAgents(ctx)])
+      if (mastersResult.status === 'rejected') throw mastersResult.reason
+      const nodes = [...mastersResult.value, ...(agentsResult.status === 'fulfilled' ? agentsResult.value : [])]
       this.printResult(formatNodeTables(nodes, this.hasColours()))
-      if (agents.status === 'fulfilled') return { cluster: ctx.file.cluster, nodes }
-      const what = `The agents can't be listed: ${errorMessage(agents.reason)}.`
+      if (agentsResult.status === 'fulfilled') return { cluster: ctx.file.cluster, nodes }
+      const what = `The agents can't be listed: ${errorMessage(agentsResult.reason)}.`
       const error = new DcosctlError('CHECK_FAILED', { what, next: [suggest`see what is wrong:  dcosctl check`] })
       this.showFailure(error)
       return { cluster: ctx.file.cluster, nodes, ...toErrorJson(error) }

@@ -34,7 +34,7 @@ export default class NodeLogs extends BaseCommand {
 
   async run() {
     const { argv, flags } = await this.parse(NodeLogs)
-    const { setTimeout: wait } = await import('node:timers/promises')
+    const { setTimeout: sleep } = await import('node:timers/promises')
     const { usageError } = await import('../../src/base/errors.ts')
     const { parseDurationFlag } = await import('../../src/cluster/config/duration-flag.ts')
     const { withCluster } = await import('../../src/cluster/open.ts')
@@ -46,14 +46,14 @@ export default class NodeLogs extends BaseCommand {
     const { watchForWriteFailure } = await import('../../src/cli/progress/stream-failure.ts')
     if (flags.follow && flags.json)
       throw usageError('--json needs an end, and --follow has none: pass only one of them.')
-    const since = parseDurationFlag('since', flags.since)
+    const sinceSeconds = parseDurationFlag('since', flags.since)
     return withCluster(flags, async ctx => {
       const nodes = await resolveNodeSelection(ctx, { ...flags, names: argv.map(String) })
       const entries: import('../../src/operations/nodes/systemd-journal.ts').SystemdJournalEntry[] = []
       let entryCount = 0
-      const reader = createMergedJournalReader(
+      const journalReader = createMergedJournalReader(
         ctx,
-        { nodes, unit: flags.unit, since },
+        { nodes, unit: flags.unit, since: sinceSeconds },
         {
           entries: newEntries => {
             entryCount += newEntries.length
@@ -66,15 +66,15 @@ export default class NodeLogs extends BaseCommand {
           note: this.printNote,
         },
       )
-      const readerGone = watchForWriteFailure(process.stdout)
-      do await reader.read(flags.follow)
-      while (flags.follow && (await wait(1000, true)) && !readerGone.aborted)
+      const stdoutFailureSignal = watchForWriteFailure(process.stdout)
+      do await journalReader.read(flags.follow)
+      while (flags.follow && (await sleep(1000, true)) && !stdoutFailureSignal.aborted)
       if (entryCount === 0)
         this.printNote(
           `No entries of ${flags.unit} within ${flags.since}. Is it the name of a unit, and is --since long enough?`,
         )
-      process.exitCode = exitCodeForFailedNodes(reader.silent.length)
-      return { entries, failed: reader.silent }
+      process.exitCode = exitCodeForFailedNodes(journalReader.silent.length)
+      return { entries, failed: journalReader.silent }
     })
   }
 }

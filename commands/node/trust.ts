@@ -21,13 +21,13 @@ export default class NodeTrust extends BaseCommand {
     const { args, flags } = await this.parse(NodeTrust)
     const { withCluster } = await import('../../src/cluster/open.ts')
     const { trustNodeHostKey } = await import('../../src/operations/nodes/trust-node.ts')
-    const result = await withCluster(flags, ctx => trustNodeHostKey(ctx, args.node, flags.fingerprint))
-    const { node, saved } = result
+    const trustResult = await withCluster(flags, ctx => trustNodeHostKey(ctx, args.node, flags.fingerprint))
+    const { node, saved } = trustResult
     this.printResult(
       saved
         ? suggest`The new key of ${node} is in ${saved.file}.\nLook again:  dcosctl status`
         : `The key of ${node} has not changed.`,
     )
-    return result
+    return trustResult
   }
 }

@@ -23,8 +23,8 @@ export default class RunHold extends BaseCommand {
     const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
     const { createHoldNodeEvent } = await import('../../src/engine/operator-decisions.ts')
     const localRun = await loadRunFromFlags(flags, args.run)
-    const event = await journalOperatorDecision(localRun, (state, operator) =>
-      createHoldNodeEvent(state, args.node, operator, flags.reason),
+    const holdEvent = await journalOperatorDecision(localRun, (runState, operator) =>
+      createHoldNodeEvent(runState, args.node, operator, flags.reason),
     )
     this.printResult(
       [
@@ -32,6 +32,6 @@ export default class RunHold extends BaseCommand {
         suggest`When it is ready:  dcosctl run release ${args.node}`,
       ].join('\n'),
     )
-    return { run: localRun.run, ...event }
+    return { run: localRun.run, ...holdEvent }
   }
 }

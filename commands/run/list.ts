@@ -16,13 +16,13 @@ export default class RunList extends BaseCommand {
       const { cluster } = ctx.file
       const listedRuns = await listRuns(getRunsFolder(process.env, cluster.name))
       const runs = toRunTableRows(listedRuns)
-      const lock = await describeLockForRunList(ctx, listedRuns)
+      const lockReport = await describeLockForRunList(ctx, listedRuns)
       const runsText =
         runs.length > 0
           ? formatRunTable(runs, this.hasColours())
           : `No run of ${cluster.name} was started on this host.`
-      this.printResult([runsText, ...lock.text].join('\n'))
-      return { cluster, runs, lock: lock.json }
+      this.printResult([runsText, ...lockReport.text].join('\n'))
+      return { cluster, runs, lock: lockReport.json }
     })
   }
 }

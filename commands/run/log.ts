@@ -16,10 +16,10 @@ export default class RunLog extends BaseCommand {
     const { createLogRenderer } = await import('../../src/cli/progress/log-renderer.ts')
     const { toPlanJson } = await import('../../src/plan/dcos-plan.ts')
     const { run, folder } = await loadRunFromFlags(flags, args.run)
-    const records = await readJournal(folder)
-    const printer = createLogRenderer(text => this.printResult(text))
-    for (const { at, event } of records) printer.emit({ ...event, at })
-    const jsonRecords = records.map(record => ({
+    const journalRecords = await readJournal(folder)
+    const logRenderer = createLogRenderer(logText => this.printResult(logText))
+    for (const { at, event } of journalRecords) logRenderer.emit({ ...event, at })
+    const jsonRecords = journalRecords.map(record => ({
       ...record,
       event: 'plan' in record.event ? { ...record.event, plan: toPlanJson(record.event.plan) } : record.event,
     }))

@@ -17,10 +17,10 @@ export default class RunRelease extends BaseCommand {
     const { journalOperatorDecision } = await import('../../src/runs/record-decision.ts')
     const { createReleaseNodeHoldEvent } = await import('../../src/engine/operator-decisions.ts')
     const localRun = await loadRunFromFlags(flags, args.run)
-    const event = await journalOperatorDecision(localRun, (state, operator) =>
-      createReleaseNodeHoldEvent(state, args.node, operator),
+    const releaseEvent = await journalOperatorDecision(localRun, (runState, operator) =>
+      createReleaseNodeHoldEvent(runState, args.node, operator),
     )
     this.printResult(suggest`${args.node} is no longer on hold. Continue with:  dcosctl run resume`)
-    return { run: localRun.run, ...event }
+    return { run: localRun.run, ...releaseEvent }
   }
 }

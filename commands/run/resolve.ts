@@ -33,11 +33,11 @@ export default class RunResolve extends BaseCommand {
       '../../src/runs/record-decision.ts'
     )
     const localRun = await loadRunFromFlags(flags, args.run)
-    const event = await journalOperatorDecision(localRun, (state, operator) =>
-      createValidatedResolveStepEvent(state, args.part, flags.as, operator, flags.reason),
+    const resolveEvent = await journalOperatorDecision(localRun, (runState, operator) =>
+      createValidatedResolveStepEvent(runState, args.part, flags.as, operator, flags.reason),
     )
     const outcomeText = { done: 'is done', 'not-done': 'is not done', repair: 'will be repaired' }[flags.as]
     this.printResult(suggest`Recorded: ${args.part} ${outcomeText}. Continue with:  dcosctl run resume`)
-    return { run: localRun.run, ...event }
+    return { run: localRun.run, ...resolveEvent }
   }
 }

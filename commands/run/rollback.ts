@@ -31,9 +31,9 @@ ${runExitCodesHelp}`
     const { endUpgradeForRollback, loadUpgradeToRollBack } = await import('../../src/runs/rollback.ts')
     const { applyRolloutSettings } = await import('../../src/runs/rollout/settings.ts')
     return withCluster(flags, async ctx => {
-      const upgrade = await loadUpgradeToRollBack(ctx, args.run)
-      const plan = await applyRolloutSettings(ctx, await planEnsembleRollback(ctx, upgrade.state, whoami().user))
-      return showOrRunPlan(this, ctx, plan, flags, () => endUpgradeForRollback(ctx, upgrade))
+      const upgradeRun = await loadUpgradeToRollBack(ctx, args.run)
+      const plan = await applyRolloutSettings(ctx, await planEnsembleRollback(ctx, upgradeRun.state, whoami().user))
+      return showOrRunPlan(this, ctx, plan, flags, () => endUpgradeForRollback(ctx, upgradeRun))
     })
   }
 }

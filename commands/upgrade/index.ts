@@ -107,23 +107,23 @@ ${runExitCodesHelp}`
       args.planfile && (await readSavedPlanForCommand(args.planfile, 'upgrade', listExplicitFlags(flags, metadata)))
     return withCluster(flags, async ctx => {
       if (flags['script-url'] !== undefined) assertClusterHasFeature(ctx.file, 'dcos', '--script-url')
-      for (const flag of ['archive', 'install-command'] as const)
-        if (flags[flag] !== undefined) assertClusterHasFeature(ctx.file, 'member-hosts', `--${flag}`)
+      for (const flagName of ['archive', 'install-command'] as const)
+        if (flags[flagName] !== undefined) assertClusterHasFeature(ctx.file, 'member-hosts', `--${flagName}`)
       assertValidRecipients(ctx.file)
       if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
       const options = { ...flags, scriptUrl: flags['script-url'], installCommand: flags['install-command'] }
-      const strategy = getRolloutStrategy(ctx)
+      const rolloutStrategy = getRolloutStrategy(ctx)
       if (flags.rehearse) {
-        const plan = await strategy.planRehearsal(ctx, options)
-        if (flags.plan) return showOrRunPlan(this, ctx, plan, flags)
-        const report = await runUpgradeRehearsal(ctx, plan, flags)
-        if (report.error) this.printResult(report.text)
-        return this.report(report)
+        const rehearsalPlan = await rolloutStrategy.planRehearsal(ctx, options)
+        if (flags.plan) return showOrRunPlan(this, ctx, rehearsalPlan, flags)
+        const rehearsalReport = await runUpgradeRehearsal(ctx, rehearsalPlan, flags)
+        if (rehearsalReport.error) this.printResult(rehearsalReport.text)
+        return this.report(rehearsalReport)
       }
       const plan = savedPlan
         ? await replanAndCompare(ctx, savedPlan, options.installCommand)
         : await planOrRefuseOnce(ctx.file.cluster.name, options, options =>
-            strategy.planUpgrade(ctx, options, whoami().user),
+            rolloutStrategy.planUpgrade(ctx, options, whoami().user),
           )
       const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
       if (flags.plan && hasWork && !this.jsonEnabled())

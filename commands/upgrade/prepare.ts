@@ -41,12 +41,12 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
       const plan = await planOrRefuseOnce(ctx.file.cluster.name, flags, flags =>
         planUpgradePrepare(ctx, flags, whoami().user),
       )
-      const result = await showOrRunPlan(this, ctx, plan, flags)
-      if (!('run' in result)) return result
-      const bundles = result.status === 'finished' ? await listPreparedBundles(ctx) : []
-      const scriptUrl = bundles.find(({ name }) => name === result.run)?.url ?? null
+      const planOrRunResult = await showOrRunPlan(this, ctx, plan, flags)
+      if (!('run' in planOrRunResult)) return planOrRunResult
+      const preparedBundles = planOrRunResult.status === 'finished' ? await listPreparedBundles(ctx) : []
+      const scriptUrl = preparedBundles.find(({ name }) => name === planOrRunResult.run)?.url ?? null
       if (scriptUrl) this.printResult(suggest`Next:  dcosctl upgrade --plan --script-url ${scriptUrl}`)
-      return { ...result, scriptUrl }
+      return { ...planOrRunResult, scriptUrl }
     })
   }
 }

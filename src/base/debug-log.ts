@@ -21,31 +21,31 @@ const beforeRun: string[] = []
 const screens: Sink[] = []
 
 /**
- * Writes one line to the debug log with the operation's duration and result. `startedAt` is a value of
+ * Writes one line to the debug log with the operation's duration and result. `startMs` is a value of
  * `performance.now()`.
  */
-export function logOperation({ kind, node, purpose }: DebugLogOperation, startedAt: number, result: string): void {
-  const ms = performance.now() - startedAt
-  const duration = ms < 10_000 ? `${Math.round(ms)}ms` : `${Math.round(ms / 1000)}s`
-  const text = `${node.padEnd(4)} ${kind.padEnd(6)} ${duration.padStart(6)} ${purpose}: ${result}`
-  const line = `${new Date().toISOString()} ${escapeControlCharacters(text.slice(0, maxLineLength)).replaceAll(/[\n\t]/g, ' ')}\n`
-  if (file) file(line)
-  else keepNewest(beforeRun, line)
-  if (isShown) show(line.slice('2026-01-01T'.length))
+export function logOperation({ kind, node, purpose }: DebugLogOperation, startMs: number, resultText: string): void {
+  const elapsedMs = performance.now() - startMs
+  const durationText = elapsedMs < 10_000 ? `${Math.round(elapsedMs)}ms` : `${Math.round(elapsedMs / 1000)}s`
+  const operationText = `${node.padEnd(4)} ${kind.padEnd(6)} ${durationText.padStart(6)} ${purpose}: ${resultText}`
+  const timestampedLine = `${new Date().toISOString()} ${escapeControlCharacters(operationText.slice(0, maxLineLength)).replaceAll(/[\n\t]/g, ' ')}\n`
+  if (file) file(timestampedLine)
+  else keepNewest(beforeRun, timestampedLine)
+  if (isShown) show(timestampedLine.slice('2026-01-01T'.length))
 }
 
 /** Runs `work`, then logs its duration and its result or error. */
 export async function runAndLogOperation<T>(
   operation: DebugLogOperation,
   work: () => Promise<T>,
-  formatResult: (value: T) => string = () => 'ok',
+  formatResult: (workResult: T) => string = () => 'ok',
 ): Promise<T> {
-  const startedAt = performance.now()
+  const startMs = performance.now()
   const value = await work().catch((error: unknown) => {
-    logOperation(operation, startedAt, formatErrorForLog(error))
+    logOperation(operation, startMs, formatErrorForLog(error))
     throw error
   })
-  logOperation(operation, startedAt, formatResult(value))
+  logOperation(operation, startMs, formatResult(value))
   return value
 }
 
@@ -68,12 +68,12 @@ export function showDebugLog(): void {
 /** Returns true with `--verbose`, which also shows the details of plans and runs. */
 export const isVerbose = (): boolean => isShown
 
-/** Sends the buffered lines and all later ones to `write`. Returns a function that stops recording. */
-export function recordDebugLog(write: Sink): () => void {
-  for (const line of beforeRun.splice(0)) write(line)
-  file = write
+/** Sends the buffered lines and all later ones to `writeLine`. Returns a function that stops recording. */
+export function recordDebugLog(writeLine: Sink): () => void {
+  for (const bufferedLine of beforeRun.splice(0)) writeLine(bufferedLine)
+  file = writeLine
   return () => {
-    if (file === write) file = undefined
+    if (file === writeLine) file = undefined
   }
 }
 
@@ -93,16 +93,16 @@ export function divertDebugLines(sink: Sink): () => void {
 /** Buffers debug lines until `take` returns them or `release` prints them. */
 export function bufferDebugLines(): { take(): string; release(): void } {
   const heldLines: string[] = []
-  const end = divertDebugLines(line => keepNewest(heldLines, line))
+  const endDiversion = divertDebugLines(line => keepNewest(heldLines, line))
   return {
     take: () => heldLines.splice(0).join(''),
     release() {
-      end()
+      endDiversion()
       for (const line of heldLines.splice(0)) show(line)
     },
   }
 }
 
-function keepNewest(lines: string[], line: string): void {
-  if (lines.push(line) > maxWaitingLines) lines.splice(0, maxWaitingLines / 2)
+function keepNewest(lines: string[], newLine: string): void {
+  if (lines.push(newLine) > maxWaitingLines) lines.splice(0, maxWaitingLines / 2)
 }

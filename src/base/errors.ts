@@ -32,8 +32,8 @@ export type ErrorCode = keyof typeof exitCodes
 
 /** Returns the name that the code had in 0.1.0. `DONE` means that a backup succeeded. */
 export function getLegacyErrorCode(code: ErrorCode | 'DONE'): string {
-  const row = code === 'DONE' ? undefined : exitCodes[code]
-  return row && 'was' in row ? row.was : code
+  const exitCodeEntry = code === 'DONE' ? undefined : exitCodes[code]
+  return exitCodeEntry && 'was' in exitCodeEntry ? exitCodeEntry.was : code
 }
 
 /** One line of text, or an array with one item per line. */
@@ -111,12 +111,12 @@ export class DcosctlError extends Error {
     })
   }
 
-  withState(state: string): DcosctlError {
+  withState(stateText: string): DcosctlError {
     const { code, message, next, missingFlags, brief, cause } = this
     const what = message.split('\n')
     return new DcosctlError(code, {
       what,
-      state,
+      state: stateText,
       next,
       missingFlags,
       brief: { ...brief, what: brief.what.split('\n') },
@@ -124,8 +124,8 @@ export class DcosctlError extends Error {
     })
   }
 
-  withMissingFlags(...flags: readonly MissingFlag[]): DcosctlError {
-    return this.withSuggestions(this.next, flags)
+  withMissingFlags(...missingFlags: readonly MissingFlag[]): DcosctlError {
+    return this.withSuggestions(this.next, missingFlags)
   }
 }
 
@@ -150,13 +150,13 @@ export const refusedError = createErrorFactory('REFUSED')
 export const usageError = createErrorFactory('USAGE')
 
 /** Joins refusals, with the exit code of the first. Flags are missing only if they would end all of them. */
-export function mergeRefusals(first: DcosctlError, ...others: readonly DcosctlError[]): DcosctlError {
-  if (others.length === 0) return first
-  const refusals = [first, ...others]
+export function mergeRefusals(firstRefusal: DcosctlError, ...otherRefusals: readonly DcosctlError[]): DcosctlError {
+  if (otherRefusals.length === 0) return firstRefusal
+  const refusals = [firstRefusal, ...otherRefusals]
   const needsOnlyFlags = refusals.every(({ missingFlags }) => missingFlags.length > 0)
-  return new DcosctlError(first.code, {
+  return new DcosctlError(firstRefusal.code, {
     what: [...new Set(refusals.flatMap(({ message }) => message.split('\n')))],
-    state: first.state?.split('\n') ?? nothingChanged,
+    state: firstRefusal.state?.split('\n') ?? nothingChanged,
     next: uniqueSuggestions(refusals.flatMap(({ next }) => next)),
     missingFlags: needsOnlyFlags ? refusals.flatMap(({ missingFlags }) => missingFlags) : [],
   })
@@ -177,8 +177,8 @@ export function errorMessage(error: unknown): string {
     cause = cause instanceof Error ? cause.cause : undefined
   ) {
     // Join the lines, so that multi-line node output can't pose as our own advice.
-    const message = joinLines((cause instanceof Error ? cause.message || cause.name : String(cause)).trim(), '; ')
-    if (message && !messages.some(seenMessage => seenMessage.includes(message))) messages.push(message)
+    const causeMessage = joinLines((cause instanceof Error ? cause.message || cause.name : String(cause)).trim(), '; ')
+    if (causeMessage && !messages.some(seenMessage => seenMessage.includes(causeMessage))) messages.push(causeMessage)
   }
   return truncateMessage(messages.join(': '))
 }
@@ -189,10 +189,10 @@ export const hasErrorCode = (error: unknown, ...codes: readonly string[]): boole
 
 const isNoSuchFile = (error: unknown): boolean => hasErrorCode(error, 'ENOENT', 'ENOTDIR')
 
-/** Returns the promise's result, or undefined if it rejects with an error that `isMissing` accepts. */
-export const ignoreMissing = <T>(promise: Promise<T>, isMissing = isNoSuchFile): Promise<T | undefined> =>
+/** Returns the promise's result, or undefined if it rejects with an error that `isMissingError` accepts. */
+export const ignoreMissing = <T>(promise: Promise<T>, isMissingError = isNoSuchFile): Promise<T | undefined> =>
   promise.catch((error: unknown) => {
-    if (isMissing(error)) return undefined
+    if (isMissingError(error)) return undefined
     throw error
   })
 

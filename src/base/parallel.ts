@@ -4,14 +4,14 @@
 export async function mapParallel<T, R>(
   items: readonly T[],
   concurrency: number,
-  work: (item: T) => Promise<R>,
+  mapItem: (item: T) => Promise<R>,
 ): Promise<R[]> {
   const results = new Array<R>(items.length)
-  const queue = items.entries()
-  const worker = async () => {
-    for (const [index, item] of queue) results[index] = await work(item)
+  const itemIterator = items.entries()
+  const runWorker = async () => {
+    for (const [index, item] of itemIterator) results[index] = await mapItem(item)
   }
-  await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, worker))
+  await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, runWorker))
   return results
 }
 

@@ -17,8 +17,8 @@ export async function trackPendingStoreCall<T>(kind: keyof typeof pending, call:
  */
 export function exitEvenIfStoreCallsHang(): void {
   setInterval(() => {
-    const isPrinted = process.stdout.writableLength + process.stderr.writableLength === 0
-    if (isPrinted && pending.file + pending.network > 0) exitNow()
+    const isOutputFlushed = process.stdout.writableLength + process.stderr.writableLength === 0
+    if (isOutputFlushed && pending.file + pending.network > 0) exitNow()
   }, 500).unref()
 }
 

@@ -2,20 +2,20 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
 /**
- * Calls `query` once a second until `isDone` accepts the answer or time runs out, then returns the last answer. `onRetry`
+ * Calls `fetchResult` once a second until `isDone` accepts the answer or time runs out, then returns the last answer. `onRetry`
  * gets each earlier answer.
  */
 export async function pollUntil<T>(
   timeoutSeconds: number,
-  query: () => Promise<T>,
+  fetchResult: () => Promise<T>,
   isDone: (result: T) => boolean,
   onRetry: (result: T, secondsLeft: number) => void = () => {},
   getPauseMs: (attempt: number) => number = () => 1000,
 ): Promise<T> {
-  const deadline = performance.now() + timeoutSeconds * 1000
+  const deadlineMs = performance.now() + timeoutSeconds * 1000
   for (let attempt = 0; ; attempt++) {
-    const result = await query()
-    const remainingMs = deadline - performance.now()
+    const result = await fetchResult()
+    const remainingMs = deadlineMs - performance.now()
     if (isDone(result) || remainingMs < 0) return result
     onRetry(result, Math.ceil(remainingMs / 1000))
     await pause(getPauseMs(attempt))
@@ -25,6 +25,6 @@ export async function pollUntil<T>(
 /** Like `pollUntil`, but asks four times a second at first. For a cheap question on which a whole rollout waits. */
 export const pollEagerlyUntil = <T>(
   timeoutSeconds: number,
-  query: () => Promise<T>,
+  fetchResult: () => Promise<T>,
   isDone: (result: T) => boolean,
-): Promise<T> => pollUntil(timeoutSeconds, query, isDone, undefined, attempt => (attempt < 40 ? 250 : 1000))
+): Promise<T> => pollUntil(timeoutSeconds, fetchResult, isDone, undefined, attempt => (attempt < 40 ? 250 : 1000))

@@ -37,20 +37,20 @@ export function isSameJsonIgnoringDefaults(
   a: Json | undefined,
   b: Json | undefined,
   defaults: JsonFieldDefaults,
-  name = '',
+  fieldName = '',
 ): boolean {
   if (isEmpty(a) && isEmpty(b)) return true
-  const fieldDefaults = (Object.hasOwn(defaults, name) && defaults[name]) || []
+  const fieldDefaults = (Object.hasOwn(defaults, fieldName) && defaults[fieldName]) || []
   if (fieldDefaults === 'user-defined') return hashJson(a ?? null) === hashJson(b ?? null)
   if (isEmpty(a) || isEmpty(b))
-    return fieldDefaults.some(value => isSameJsonIgnoringDefaults(value, isEmpty(a) ? b : a, {}))
+    return fieldDefaults.some(defaultValue => isSameJsonIgnoringDefaults(defaultValue, isEmpty(a) ? b : a, {}))
   if (Array.isArray(a) && Array.isArray(b))
-    return a.length === b.length && a.every((value, index) => isSameJsonIgnoringDefaults(value, b[index], defaults))
+    return a.length === b.length && a.every((element, index) => isSameJsonIgnoringDefaults(element, b[index], defaults))
   if (isObject(a) && isObject(b)) {
-    const inA = new Map(Object.entries(a))
-    const inB = new Map(Object.entries(b))
-    return [...new Set([...inA.keys(), ...inB.keys()])].every(key =>
-      isSameJsonIgnoringDefaults(inA.get(key), inB.get(key), defaults, key),
+    const fieldsOfA = new Map(Object.entries(a))
+    const fieldsOfB = new Map(Object.entries(b))
+    return [...new Set([...fieldsOfA.keys(), ...fieldsOfB.keys()])].every(key =>
+      isSameJsonIgnoringDefaults(fieldsOfA.get(key), fieldsOfB.get(key), defaults, key),
     )
   }
   return a === b
@@ -66,6 +66,6 @@ export const hashJson = (value: Json): string =>
 export function sortJsonKeys(value: Json): Json {
   if (Array.isArray(value)) return value.map(sortJsonKeys)
   if (!isObject(value)) return value
-  const fields = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))
-  return Object.fromEntries(fields.map(([key, fieldValue]) => [key, sortJsonKeys(fieldValue)]))
+  const sortedFields = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))
+  return Object.fromEntries(sortedFields.map(([key, fieldValue]) => [key, sortJsonKeys(fieldValue)]))
 }

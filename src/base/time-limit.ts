@@ -5,9 +5,9 @@ export function withTimeLimit<T>(
   timeoutMs: number,
   promise: Promise<T>,
   createTimeoutError: () => Error,
-  onLateResult: (value: T) => void = () => {},
+  onLateResult: (lateResult: T) => void = () => {},
 ): Promise<T> {
-  const { promise: result, resolve, reject } = Promise.withResolvers<T>()
+  const { promise: limitedPromise, resolve, reject } = Promise.withResolvers<T>()
   let hasTimedOut = false
   const timer = setTimeout(
     () => {
@@ -27,5 +27,5 @@ export function withTimeLimit<T>(
       reject(error)
     },
   )
-  return result
+  return limitedPromise
 }

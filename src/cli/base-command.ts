@@ -34,9 +34,9 @@ export const formatExitCodeHelp = (codes: Partial<Record<ErrorCode, string>>): s
 /**
  * Returns true if `--verbose` or DCOSCTL_DEBUG is set. Ignores arguments after `--`, which belong to another program.
  */
-function asksForVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debug = '' }: NodeJS.ProcessEnv): boolean {
+function asksForVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debugSetting = '' }: NodeJS.ProcessEnv): boolean {
   const ownArgs = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
-  return ownArgs.includes('--verbose') || !['', '0', 'false'].includes(debug)
+  return ownArgs.includes('--verbose') || !['', '0', 'false'].includes(debugSetting)
 }
 
 type ParsedValues = Record<string, unknown>
@@ -44,8 +44,8 @@ type ParsedValues = Record<string, unknown>
 /** A suggested command has `…` where only the operator knows the value. */
 function refusePlaceholders(flags: ParsedValues): void {
   const unchanged = Object.entries(flags)
-    .filter(([, value]) => [value].flat().some(item => item === '…' || item === 'SHA256:…'))
-    .map(([name]) => `--${name}`)
+    .filter(([, flagValue]) => [flagValue].flat().some(item => item === '…' || item === 'SHA256:…'))
+    .map(([flagName]) => `--${flagName}`)
   if (unchanged.length > 0) throw usageError(`Put your own value in place of … after ${unchanged.join(' and ')}.`)
 }
 
@@ -79,10 +79,10 @@ export abstract class BaseCommand extends Command {
   }
 
   protected override async parse<F extends ParsedValues, B extends ParsedValues, A extends ParsedValues>(
-    options?: Interfaces.Input<F, B, A>,
+    parserInput?: Interfaces.Input<F, B, A>,
     argv?: string[],
   ): Promise<Interfaces.ParserOutput<F, B, A>> {
-    const parseResult = await super.parse(options, argv)
+    const parseResult = await super.parse(parserInput, argv)
     const { id = '', needs } = this.ctor as typeof BaseCommand
     Object.assign(parseResult.flags, {
       [requiredClusterFeatureKey]: { command: `dcosctl ${id.replaceAll(':', ' ')}`, needs },
@@ -110,7 +110,7 @@ export abstract class BaseCommand extends Command {
   }
 
   /** Prints a line to stderr, separate from the command's result. */
-  readonly printNote = (text: Suggestion): void => writeStderr(`${text}\n`)
+  readonly printNote = (note: Suggestion): void => writeStderr(`${note}\n`)
 
   hasColours(): boolean {
     return supportsColours(process.stdout, process.env)

@@ -32,21 +32,21 @@ export const shellRequiredError = (cluster: string, subject: string, ...next: re
 
 /**
  * Throws unless this kind of cluster has the feature.
- * @param subject the command or flag that needs the feature
- * @param withoutShell what to do instead, if the feature is a shell
+ * @param commandOrFlag the command or flag that needs the feature
+ * @param noShellSuggestions what to do instead, if the feature is a shell
  * @throws DcosctlError USAGE
  */
 export function assertClusterHasFeature(
-  file: HasClusterKind & { readonly cluster: { readonly name: string } },
+  clusterFile: HasClusterKind & { readonly cluster: { readonly name: string } },
   feature: ClusterFeature | undefined,
-  subject: string,
-  ...withoutShell: readonly Suggestion[]
+  commandOrFlag: string,
+  ...noShellSuggestions: readonly Suggestion[]
 ): void {
-  const kind = getClusterKindLabelsAndFeatures(file)
-  if (listClusterKindsWithFeature(feature).includes(kind)) return
-  if (feature === 'shell' || (feature === 'member-hosts' && kind.features.includes('plain-zookeeper')))
-    throw shellRequiredError(file.cluster.name, subject, ...withoutShell)
+  const clusterKind = getClusterKindLabelsAndFeatures(clusterFile)
+  if (listClusterKindsWithFeature(feature).includes(clusterKind)) return
+  if (feature === 'shell' || (feature === 'member-hosts' && clusterKind.features.includes('plain-zookeeper')))
+    throw shellRequiredError(clusterFile.cluster.name, commandOrFlag, ...noShellSuggestions)
   throw usageError(
-    `${subject} is for ${formatClusterKindsWithFeature(feature)}, and ${file.cluster.name} is ${kind.singular}.`,
+    `${commandOrFlag} is for ${formatClusterKindsWithFeature(feature)}, and ${clusterFile.cluster.name} is ${clusterKind.singular}.`,
   )
 }

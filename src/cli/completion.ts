@@ -9,15 +9,15 @@ interface CommandWords {
 export function buildCompletionScript(
   shell: string,
   commands: readonly CommandWords[],
-  checks: readonly string[],
+  checkIds: readonly string[],
 ): string {
   const nextWords = new Map<string, Set<string>>()
-  const add = (path: string, word: string) => nextWords.set(path, (nextWords.get(path) ?? new Set()).add(word))
+  const addNextWord = (path: string, word: string) => nextWords.set(path, (nextWords.get(path) ?? new Set()).add(word))
   for (const { words, flags } of commands) {
-    for (const [index, word] of words.entries()) add(words.slice(0, index).join(' '), word)
-    for (const flag of flags) add(words.join(' '), `--${flag}`)
+    for (const [index, word] of words.entries()) addNextWord(words.slice(0, index).join(' '), word)
+    for (const flag of flags) addNextWord(words.join(' '), `--${flag}`)
   }
-  for (const check of checks) add('check', check)
+  for (const checkId of checkIds) addNextWord('check', checkId)
   return shell === 'fish' ? buildFishScript(nextWords) : buildBashScript(nextWords, shell === 'zsh')
 }
 
@@ -27,13 +27,13 @@ type NextWords = ReadonlyMap<string, ReadonlySet<string>>
 const toWordList = (words: Iterable<string>): string => [...words].toSorted().join(' ')
 
 function buildFishScript(nextWords: NextWords): string {
-  const list = (name: string, items: readonly string[]) => `set -g __dcosctl_${name} '${items.join("' '")}'`
-  const tables = [list('paths', [...nextWords.keys()]), list('words', [...nextWords.values()].map(toWordList))]
-  return [...tables, readScript(import.meta, 'completion.fish')].join('\n')
+  const list = (name: string, listValues: readonly string[]) => `set -g __dcosctl_${name} '${listValues.join("' '")}'`
+  const assignments = [list('paths', [...nextWords.keys()]), list('words', [...nextWords.values()].map(toWordList))]
+  return [...assignments, readScript(import.meta, 'completion.fish')].join('\n')
 }
 
 function buildBashScript(nextWords: NextWords, isZsh: boolean): string {
-  const table = [...nextWords].map(([path, words]) => `|${path}=${toWordList(words)}`).join('')
-  const script = withVariables(readScript(import.meta, 'completion.bash'), { _dcosctl_words: table })
+  const wordTableText = [...nextWords].map(([commandPath, words]) => `|${commandPath}=${toWordList(words)}`).join('')
+  const script = withVariables(readScript(import.meta, 'completion.bash'), { _dcosctl_words: wordTableText })
   return isZsh ? `autoload -U +X bashcompinit && bashcompinit\n${script}` : script
 }

@@ -6,11 +6,11 @@ import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 /** Returns the known word with the smallest edit distance, or undefined if none is close. A swap counts as one edit. */
 export function findClosestWord(input: string, knownWords: readonly string[]): string | undefined {
   const maxDistance = Math.max(1, Math.floor(input.length / 3))
-  const candidates = knownWords
+  const closeWords = knownWords
     .filter(word => Math.abs(word.length - input.length) <= maxDistance)
     .map(word => ({ word, changes: editDistance(input, word) }))
     .filter(({ changes }) => changes <= maxDistance)
-  return candidates.toSorted((a, b) => a.changes - b.changes)[0]?.word
+  return closeWords.toSorted((a, b) => a.changes - b.changes)[0]?.word
 }
 
 /**
@@ -23,9 +23,9 @@ function editDistance(a: string, b: string): number {
   for (let i = 1; i <= a.length; i++) {
     const nextRow = [i]
     for (let j = 1; j <= b.length; j++) {
-      const [left = 0, above = 0, diagonal = 0] = [nextRow[j - 1], row[j], row[j - 1]]
+      const [leftDistance = 0, aboveDistance = 0, diagonalDistance = 0] = [nextRow[j - 1], row[j], row[j - 1]]
       const isSwapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]
-      const distance = Math.min(left + 1, above + 1, diagonal + (a[i - 1] === b[j - 1] ? 0 : 1))
+      const distance = Math.min(leftDistance + 1, aboveDistance + 1, diagonalDistance + (a[i - 1] === b[j - 1] ? 0 : 1))
       nextRow.push(isSwapped ? Math.min(distance, (previousRow[j - 2] ?? 0) + 1) : distance)
     }
     previousRow = row
@@ -34,9 +34,9 @@ function editDistance(a: string, b: string): number {
   return row[b.length] ?? 0
 }
 
-/** Creates the error for an unknown command. `ids` are oclif command ids, such as `backup:list`. */
-export function unknownCommandError(typedWords: readonly string[], ids: readonly string[]): DcosctlError {
-  const topics = ids.flatMap(id => id.split(':').map((_, index, words) => words.slice(0, index + 1).join(' ')))
+/** Creates the error for an unknown command. `commandIds` are oclif command ids, such as `backup:list`. */
+export function unknownCommandError(typedWords: readonly string[], commandIds: readonly string[]): DcosctlError {
+  const topics = commandIds.flatMap(id => id.split(':').map((_, index, words) => words.slice(0, index + 1).join(' ')))
   const closestCommand = findClosestWord(typedWords.join(' '), [...new Set(topics)])
   return usageError(
     `There is no command "${typedWords.join(' ')}".`,
@@ -76,8 +76,8 @@ export function toMistypedInputError(error: Error, { id, flags, ids }: CommandIn
   }
   if ('args' in error && Array.isArray(error.args) && error.message.startsWith('Unexpected argument')) {
     const extraArgs = error.args.map(String)
-    const hasCommands = ids.some(otherId => otherId.startsWith(`${id}:`))
-    return hasCommands
+    const hasSubcommands = ids.some(commandId => commandId.startsWith(`${id}:`))
+    return hasSubcommands
       ? unknownCommandError([...id.split(':'), ...extraArgs], ids)
       : usage(`Unexpected argument: ${extraArgs.join(' ')}.`)
   }

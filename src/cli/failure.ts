@@ -62,31 +62,31 @@ export interface ErrorDisplayOptions {
 export function formatErrorText(error: Error, { colours, width }: ErrorDisplayOptions): string {
   const brief = error instanceof DcosctlError && !isVerbose() ? error.brief : undefined
   const { code, exit, what, state, next } = { ...describeFailure(error), ...brief }
-  const prose = (text: string) =>
+  const wrapProse = (text: string) =>
     width === undefined
       ? text
       : text
           .split('\n')
           .flatMap(line => wrapText(line, width))
           .join('\n')
-  const head = exit >= 20 ? 'Stopped:' : 'Error:'
-  const lines = [prose(`${head} ${what}`).replace(head, colourize.red(head, colours))]
-  if (state) lines.push(prose(state))
-  const codeIndex = lines.length
+  const errorPrefix = exit >= 20 ? 'Stopped:' : 'Error:'
+  const lines = [wrapProse(`${errorPrefix} ${what}`).replace(errorPrefix, colourize.red(errorPrefix, colours))]
+  if (state) lines.push(wrapProse(state))
+  const codeLineIndex = lines.length
   if (next.length > 0) lines.push('Try this:', ...formatBulletPoints(next, width ?? Number.POSITIVE_INFINITY))
   if (brief?.seeMore) lines.push(...wrapWithoutBreakingCommand(brief.seeMore, width ?? Number.POSITIVE_INFINITY))
   // On a terminal, what to type matters more than the code.
-  lines.splice(width === undefined ? codeIndex : lines.length, 0, `Code: ${code} (exit ${exit})`)
+  lines.splice(width === undefined ? codeLineIndex : lines.length, 0, `Code: ${code} (exit ${exit})`)
   if (code === 'BUG' && process.env.DCOSCTL_DEBUG && error.stack) lines.push(error.stack)
   return `${lines.join('\n')}\n`
 }
 
 /** Formats what a refusal says before dcosctl asks. Its suggestions say when it is right to agree. */
 export function formatRefusalAsQuestion({ message, state, brief }: DcosctlError, width: number): string {
-  const reasons = [message, ...(state && state !== nothingChanged ? [state] : [])]
+  const reasonLines = [message, ...(state && state !== nothingChanged ? [state] : [])]
     .flatMap(text => text.split('\n'))
     .flatMap(line => wrapText(line, width))
-  return `${[...reasons, ...formatBulletPoints([...brief.next, brief.seeMore ?? []].flat(), width)].join('\n')}\n`
+  return `${[...reasonLines, ...formatBulletPoints([...brief.next, brief.seeMore ?? []].flat(), width)].join('\n')}\n`
 }
 
 export const supportsColours = (stream: { readonly isTTY?: boolean }, environment: NodeJS.ProcessEnv): boolean =>

@@ -35,24 +35,24 @@ const commandsByJob: Readonly<Record<string, Readonly<Record<string, string>>>> 
 
 export default class DcosctlHelp extends Help {
   protected override async showRootHelp(): Promise<void> {
-    const sections = Object.entries(commandsByJob).map(([job, commands]) =>
-      [job, ...Object.entries(commands).map(([name, summary]) => `  ${name.padEnd(12)}${summary}`)].join('\n'),
+    const sections = Object.entries(commandsByJob).map(([sectionTitle, commands]) =>
+      [sectionTitle, ...Object.entries(commands).map(([name, summary]) => `  ${name.padEnd(12)}${summary}`)].join('\n'),
     )
     const footer = 'For flags, examples and subcommands, add --help to a command.'
     this.log([this.config.pjson.description, ...sections, footer].join('\n\n'))
   }
 
   protected override formatCommand(command: Command.Loadable): string {
-    const kinds = `For ${formatClusterKindsWithFeature(command.needs as ClusterFeature | undefined)}.`
-    return `${super.formatCommand(command).replace(/^ {2}\$ .*(?:\n {4}.*)*/m, usage => this.#fit(usage))}\n\n${kinds}`
+    const clusterKindsText = `For ${formatClusterKindsWithFeature(command.needs as ClusterFeature | undefined)}.`
+    return `${super.formatCommand(command).replace(/^ {2}\$ .*(?:\n {4}.*)*/m, usageText => this.#fit(usageText))}\n\n${clusterKindsText}`
   }
 
   /** Rewraps the usage line. oclif wraps it before inserting the command's name, so a long name overflows. */
-  #fit(usage: string): string {
-    const [firstLine = '', ...otherLines] = usage.split('\n')
-    if (firstLine.length <= this.opts.maxWidth) return usage
-    const end = firstLine.lastIndexOf(' [', this.opts.maxWidth)
-    const overflowText = [firstLine.slice(end), ...otherLines].map(line => line.trim()).join(' ')
-    return `${firstLine.slice(0, end)}\n${this.indent(this.wrap(overflowText, 4), 4)}`
+  #fit(usageText: string): string {
+    const [firstUsageLine = '', ...otherUsageLines] = usageText.split('\n')
+    if (firstUsageLine.length <= this.opts.maxWidth) return usageText
+    const wrapIndex = firstUsageLine.lastIndexOf(' [', this.opts.maxWidth)
+    const overflowText = [firstUsageLine.slice(wrapIndex), ...otherUsageLines].map(line => line.trim()).join(' ')
+    return `${firstUsageLine.slice(0, wrapIndex)}\n${this.indent(this.wrap(overflowText, 4), 4)}`
   }
 }

@@ -6,7 +6,7 @@ import { redactUrl } from '../base/redact-url.ts'
 import { type ShellCommand, shell } from '../base/text/suggestion.ts'
 
 const hasFlag = (argv: readonly string[], name: string): boolean =>
-  argv.some(word => word === `--${name}` || word.startsWith(`--${name}=`))
+  argv.some(argument => argument === `--${name}` || argument.startsWith(`--${name}=`))
 
 /** An acceptance needs a reason, and a command has only one. */
 const withReason = (argv: readonly string[], missingFlags: readonly MissingFlag[]): readonly MissingFlag[] =>
@@ -17,23 +17,23 @@ const withReason = (argv: readonly string[], missingFlags: readonly MissingFlag[
 /** @param typedArgs the command's name and arguments */
 export function buildWholeCommand(typedArgs: readonly string[], missingFlags: readonly MissingFlag[]): ShellCommand {
   // A value that is only cut short would run, and do something else. The placeholder is refused.
-  const withoutSecrets = typedArgs.map(word =>
-    word.replace(/\w+:\/\/\S*/g, redactUrl) === word ? word : word.replace(/^(--[\w-]+=)?.*/s, '$1…'),
+  const redactedArgs = typedArgs.map(argument =>
+    argument.replace(/\w+:\/\/\S*/g, redactUrl) === argument ? argument : argument.replace(/^(--[\w-]+=)?.*/s, '$1…'),
   )
   const replacesConfirm = missingFlags.some(({ name }) => name === 'confirm')
-  const keptArgs = withoutSecrets.filter(
-    (word, index) => !replacesConfirm || !(hasFlag([word], 'confirm') || typedArgs[index - 1] === '--confirm'),
+  const keptArgs = redactedArgs.filter(
+    (argument, index) => !replacesConfirm || !(hasFlag([argument], 'confirm') || typedArgs[index - 1] === '--confirm'),
   )
-  const flags = withReason(typedArgs, missingFlags).flatMap(({ name, value }) => [`--${name}`, value ?? []].flat())
-  return shell`dcosctl ${addFlags(keptArgs, flags)}`
+  const addedArgs = withReason(typedArgs, missingFlags).flatMap(({ name, value }) => [`--${name}`, value ?? []].flat())
+  return shell`dcosctl ${addFlags(keptArgs, addedArgs)}`
 }
 
 /** Continues a long command on further lines, so that a terminal breaks none of its words. */
-export function formatWholeCommand({ args }: ShellCommand, columns = Number.POSITIVE_INFINITY): string {
+export function formatWholeCommand({ args }: ShellCommand, maxColumns = Number.POSITIVE_INFINITY): string {
   const lines = [' ']
   for (const arg of args) {
     const line = lines.pop()
-    lines.push(...(`${line} ${arg} \\`.length > columns ? [`${line} \\`, `    ${arg}`] : [`${line} ${arg}`]))
+    lines.push(...(`${line} ${arg} \\`.length > maxColumns ? [`${line} \\`, `    ${arg}`] : [`${line} ${arg}`]))
   }
   return ['The whole command:', ...lines].join('\n')
 }
@@ -44,23 +44,23 @@ export const addFlags = (argv: readonly string[], flags: readonly string[]): str
 
 /** True if a flag says that nobody is to be asked, or if a value is empty, which no answer would change. */
 export const forbidsQuestions = (argv: readonly string[]): boolean =>
-  ['json', 'confirm', 'plan', 'quiet', 'unattended'].some(name => hasFlag(argv, name)) ||
-  argv.some(word => /^(--[\w-]+=)?$/.test(word))
+  ['json', 'confirm', 'plan', 'quiet', 'unattended'].some(flagName => hasFlag(argv, flagName)) ||
+  argv.some(argument => /^(--[\w-]+=)?$/.test(argument))
 
 /** Returns the arguments to add, or undefined as soon as the operator declines one. */
 export async function askForMissingFlags(
   argv: readonly string[],
   missingFlags: readonly MissingFlag[],
-  prompt: (question: string) => Promise<string | undefined>,
+  promptUser: (question: string) => Promise<string | undefined>,
 ): Promise<readonly string[] | undefined> {
   const addedArgs: string[] = []
   for (const { name, value, question } of withReason(argv, missingFlags)) {
     if (value === undefined) {
-      if ((await prompt(`Type \`yes\` to ${question}: `)) !== 'yes') return undefined
+      if ((await promptUser(`Type \`yes\` to ${question}: `)) !== 'yes') return undefined
       addedArgs.push(`--${name}`)
       continue
     }
-    const answer = await prompt(question === undefined ? `Type \`${value}\` to ${name} that: ` : `${question}: `)
+    const answer = await promptUser(question === undefined ? `Type \`${value}\` to ${name} that: ` : `${question}: `)
     if (!answer || (question === undefined && answer !== value)) return undefined
     // No shell has expanded the path.
     addedArgs.push(`--${name}=${answer.replace(/^~(?=\/)/, homedir)}`)

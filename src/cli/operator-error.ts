@@ -26,10 +26,10 @@ const isFileError = (error: Error): error is Error & { readonly code: string; re
 
 const runCheckSuggestion = suggest`find out what is wrong:  dcosctl check`
 
-export function toUserFacingError(cause: unknown): Error {
-  const error = cause instanceof Error ? cause : new Error(String(cause))
-  const refusal = (message: string, ...suggestions: readonly Suggestion[]) =>
-    new DcosctlError('REFUSED', { what: message, state: unchanged, next: suggestions, cause: error })
+export function toUserFacingError(thrownValue: unknown): Error {
+  const error = thrownValue instanceof Error ? thrownValue : new Error(String(thrownValue))
+  const buildRefusal = (refusalMessage: string, ...suggestions: readonly Suggestion[]) =>
+    new DcosctlError('REFUSED', { what: refusalMessage, state: unchanged, next: suggestions, cause: error })
   if (error instanceof NodeError && error.next.length === 0) {
     const { code, message, state = unchanged } = error
     return new DcosctlError(code, {
@@ -41,7 +41,7 @@ export function toUserFacingError(cause: unknown): Error {
   }
   if (error instanceof DcosctlError) return error
   if (error instanceof StoreError)
-    return refusal(`${errorMessage(error)}.`, ...(error.remedy === undefined ? [] : [error.remedy]))
+    return buildRefusal(`${errorMessage(error)}.`, ...(error.remedy === undefined ? [] : [error.remedy]))
   if (error instanceof WrongIdentityError) {
     return new DcosctlError('USAGE', {
       what: "The backup is intact, but the key in the --age-identity file can't open it.",
@@ -53,23 +53,23 @@ export function toUserFacingError(cause: unknown): Error {
       cause: error,
     })
   }
-  if (error instanceof ZookeeperAnswerError) return refusal(`${capitalize(errorMessage(error))}.`, error.remedy)
+  if (error instanceof ZookeeperAnswerError) return buildRefusal(`${capitalize(errorMessage(error))}.`, error.remedy)
   if (
     [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, ZookeeperNotServingError].some(
-      kind => error instanceof kind,
+      errorClass => error instanceof errorClass,
     )
   )
-    return refusal(`ZooKeeper can't be used: ${errorMessage(error)}.`, runCheckSuggestion)
-  if (error instanceof UnexpectedResponseError) return refusal(`${error.message}.`, runCheckSuggestion)
+    return buildRefusal(`ZooKeeper can't be used: ${errorMessage(error)}.`, runCheckSuggestion)
+  if (error instanceof UnexpectedResponseError) return buildRefusal(`${error.message}.`, runCheckSuggestion)
   if (error instanceof AggregateError && error.errors.every(isKnownError))
-    return refusal(`${errorMessage(error).replace(/\.$/, '')}.`, runCheckSuggestion)
+    return buildRefusal(`${errorMessage(error).replace(/\.$/, '')}.`, runCheckSuggestion)
   if (isFileError(error)) {
-    const message = `A file on this host can't be read or written: ${error.message}.`
+    const fileErrorMessage = `A file on this host can't be read or written: ${error.message}.`
     const suggestions = ['fix the disk or its permissions, then try again']
-    return new DcosctlError('REFUSED', { what: message, next: suggestions, cause: error })
+    return new DcosctlError('REFUSED', { what: fileErrorMessage, next: suggestions, cause: error })
   }
   if (error instanceof OperationError)
-    return refusal(`${capitalize(errorMessage(error)).replace(/\.$/, '')}.`, runCheckSuggestion)
+    return buildRefusal(`${capitalize(errorMessage(error)).replace(/\.$/, '')}.`, runCheckSuggestion)
   return error
 }
 

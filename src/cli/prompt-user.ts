@@ -9,17 +9,17 @@ export const canPromptUser = (): boolean => process.stdin.isTTY && process.stder
 
 /** Returns the trimmed answer, or undefined after Ctrl-C or Ctrl-D. */
 export async function promptUser(question: string): Promise<string | undefined> {
-  const showWaiting = hideWaitIndicator()
-  const debugLines = bufferDebugLines()
-  const terminal = createInterface({ input: process.stdin, output: process.stderr })
+  const restoreWaitIndicator = hideWaitIndicator()
+  const debugBuffer = bufferDebugLines()
+  const lineReader = createInterface({ input: process.stdin, output: process.stderr })
   try {
-    return (await terminal.question(escapeControlCharacters(question))).trim()
+    return (await lineReader.question(escapeControlCharacters(question))).trim()
   } catch (error) {
     if (error instanceof Error && error.name === 'AbortError') return undefined
     throw error
   } finally {
-    terminal.close()
-    debugLines.release()
-    showWaiting()
+    lineReader.close()
+    debugBuffer.release()
+    restoreWaitIndicator()
   }
 }

@@ -46,11 +46,11 @@ export const windowFlag = {
 export const runExitCodesHelp =
   'Exits with 10 or 11 if it is refused, and with 20 to 24 if it pauses. See "Exit codes" in the manual.'
 
-/** Builds the `--accept` and `--reason` flags. `names` lists the allowed risks, if there are only a few. */
-export const buildAcceptRiskFlags = (names?: readonly string[]) => ({
+/** Builds the `--accept` and `--reason` flags. `riskNames` lists the allowed risks, if there are only a few. */
+export const buildAcceptRiskFlags = (riskNames?: readonly string[]) => ({
   accept: Flags.string({
     description: 'accept a risk; the error message tells you its name (can be repeated)',
-    ...(names ? { options: names } : { helpValue: 'NAME' }),
+    ...(riskNames ? { options: riskNames } : { helpValue: 'NAME' }),
     multiple: true,
     multipleNonGreedy: true,
     dependsOn: ['reason'],

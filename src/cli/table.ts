@@ -6,23 +6,23 @@ import { defaultWrapColumns, wrapText } from '../base/text/wrap.ts'
 
 /** Formats a text table. `fixedWidths` holds the widths of all columns but the last, which gets the remaining space. */
 export function formatTable(
-  head: readonly string[],
+  headings: readonly string[],
   rows: readonly (readonly string[])[],
   fixedWidths: readonly number[],
-  colours: boolean,
+  hasColours: boolean,
 ): string {
-  const lastWidth = defaultWrapColumns - fixedWidths.reduce((sum, width) => sum + width + 1, 0) - 1
-  return [head.map(heading => colourize.bold(heading, colours)), ...rows]
-    .flatMap(cells => formatRowLines(cells, [...fixedWidths, lastWidth]))
+  const lastColumnWidth = defaultWrapColumns - fixedWidths.reduce((sum, width) => sum + width + 1, 0) - 1
+  return [headings.map(heading => colourize.bold(heading, hasColours)), ...rows]
+    .flatMap(cells => formatRowLines(cells, [...fixedWidths, lastColumnWidth]))
     .join('\n')
 }
 
 function formatRowLines(cells: readonly string[], widths: readonly number[]): readonly string[] {
-  const columns = cells.map((cell, index) => cellLines(cell, widths[index] ?? 0))
-  const height = Math.max(...columns.map(lines => lines.length))
-  return Array.from({ length: height }, (_, line) =>
-    columns
-      .map((lines, index) => padded(lines[line] ?? '', widths[index] ?? 0))
+  const linesByColumn = cells.map((cell, index) => cellLines(cell, widths[index] ?? 0))
+  const height = Math.max(...linesByColumn.map(columnLines => columnLines.length))
+  return Array.from({ length: height }, (_, lineIndex) =>
+    linesByColumn
+      .map((columnLines, index) => padded(columnLines[lineIndex] ?? '', widths[index] ?? 0))
       .join(' ')
       .trimEnd(),
   )

@@ -9,26 +9,26 @@ const dayMs = 86_400_000
  * Returns the time in ISO 8601, or `none`. A time without a zone is UTC, and one without a date is the next such time.
  * @throws DcosctlError USAGE
  */
-export function parseWindowEnd(text: string, now: number): string {
+export function parseWindowEnd(text: string, nowMs: number): string {
   if (text === 'none') return text
-  const [, date, time = '', zone = 'Z'] =
+  const [, dateText, timeText = '', zone = 'Z'] =
     /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d?\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?$/.exec(
       text.replace(/UTC$/, 'Z'),
     ) ?? []
-  const day = date ?? '1970-01-01'
-  const parsedMs = Date.parse(`${day}T${time.replace(/^\d:/, '0$&')}${zone}`)
+  const baseDateText = dateText ?? '1970-01-01'
+  const parsedMs = Date.parse(`${baseDateText}T${timeText.replace(/^\d:/, '0$&')}${zone}`)
   // Date.parse takes 30 February for a day in March.
-  if (Number.isNaN(parsedMs) || !new Date(day).toISOString().startsWith(day))
+  if (Number.isNaN(parsedMs) || !new Date(baseDateText).toISOString().startsWith(baseDateText))
     throw usageError(`--until takes a time such as 05:00, 05:00+01:00 or 2027-01-31T05:00, not ${text}.`)
-  const endMs = date ? parsedMs : parsedMs + (Math.floor((now - parsedMs) / dayMs) + 1) * dayMs
-  if (endMs <= now) throw usageError(`--until ${text} has passed: it is ${formatUtcMinute(now)}.`)
+  const endMs = dateText ? parsedMs : parsedMs + (Math.floor((nowMs - parsedMs) / dayMs) + 1) * dayMs
+  if (endMs <= nowMs) throw usageError(`--until ${text} has passed: it is ${formatUtcMinute(nowMs)}.`)
   return new Date(endMs).toISOString()
 }
 
 export function describeWindowEnd(until: string): string {
-  const end = new Date(until)
+  const endDate = new Date(until)
   const { timeZone = 'local time' } = new Intl.DateTimeFormat().resolvedOptions()
-  const localText = formatUtcMinute(end.getTime() - end.getTimezoneOffset() * 60_000).replace('UTC', timeZone)
-  const hostText = end.getTimezoneOffset() === 0 ? '' : ` (${localText})`
-  return `No node starts that would not be done by ${formatUtcMinute(until)}${hostText}.`
+  const localText = formatUtcMinute(endDate.getTime() - endDate.getTimezoneOffset() * 60_000).replace('UTC', timeZone)
+  const localTimeSuffix = endDate.getTimezoneOffset() === 0 ? '' : ` (${localText})`
+  return `No node starts that would not be done by ${formatUtcMinute(until)}${localTimeSuffix}.`
 }

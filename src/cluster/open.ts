@@ -16,15 +16,15 @@ export async function withCluster<T>(flags: ConfigFlag, work: (ctx: ClusterConte
 
 /** Like `withCluster`, for a cluster file that is already loaded. */
 export async function withClusterFromFile<T>(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   work: (ctx: ClusterContext) => Promise<T>,
   environment = process.env,
 ): Promise<T> {
-  const ctx = createClusterContext(file, environment)
+  const ctx = createClusterContext(clusterFile, environment)
   try {
     return await work(ctx)
   } catch (error) {
-    throw addLockSuggestions(await explainOutageByActiveRun(ctx, error), file.cluster)
+    throw addLockSuggestions(await explainOutageByActiveRun(ctx, error), clusterFile.cluster)
   } finally {
     await ctx.close()
   }

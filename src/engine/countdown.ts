@@ -9,13 +9,13 @@ export async function awaitUnlessAborted<T>(
   signal: AbortSignal,
 ): Promise<{ value: T } | undefined> {
   const abortWaiter = Promise.withResolvers<undefined>()
-  const abort = (): void => abortWaiter.resolve(undefined)
-  signal.addEventListener('abort', abort, { once: true })
-  if (signal.aborted) abort()
+  const onAbort = (): void => abortWaiter.resolve(undefined)
+  signal.addEventListener('abort', onAbort, { once: true })
+  if (signal.aborted) onAbort()
   try {
     return await Promise.race([promise.then(value => ({ value })), abortWaiter.promise])
   } finally {
-    signal.removeEventListener('abort', abort)
+    signal.removeEventListener('abort', onAbort)
   }
 }
 
@@ -43,7 +43,7 @@ const minPauseSeconds = 0.1
 
 export interface PollCountdown {
   /** Runs one poll. Returns undefined if aborted. Throws the poll's own error, or `NoAnswerError` on a timeout. */
-  ask<T>(question: (signal: AbortSignal) => Promise<T>): Promise<{ value: T } | undefined>
+  ask<T>(runPoll: (signal: AbortSignal) => Promise<T>): Promise<{ value: T } | undefined>
   /** Waits until the next poll is due, or for `maxMs` milliseconds if that is sooner. */
   wait(maxMs?: number): Promise<void>
   secondsLeft(): number
@@ -61,35 +61,35 @@ export function startPollCountdown(
   stopSignal: AbortSignal,
 ): PollCountdown {
   const pauseLengthMs = Math.max(every, minPauseSeconds) * 1000
-  const leastQuestions = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pauseLengthMs) + 1)
+  const minPollCount = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pauseLengthMs) + 1)
   let usedMs = 0
-  let questions = 0
+  let pollCount = 0
   const getRemainingMs = (): number => Math.max(0, within * 1000 - usedMs)
 
   return {
-    async ask(question) {
-      const startedAt = clock.monotonic()
-      const controller = new AbortController()
-      const signal = AbortSignal.any([stopSignal, controller.signal])
-      const limit = Math.max(getRemainingMs(), pauseLengthMs, answerTimeoutSeconds * 1000)
-      const timeout = sleepUnlessAborted(clock, limit, controller.signal).then((): never => {
-        throw new NoAnswerError(`no answer within ${limit / 1000} s`)
+    async ask(runPoll) {
+      const pollStartMs = clock.monotonic()
+      const pollController = new AbortController()
+      const signal = AbortSignal.any([stopSignal, pollController.signal])
+      const answerLimitMs = Math.max(getRemainingMs(), pauseLengthMs, answerTimeoutSeconds * 1000)
+      const timeoutPromise = sleepUnlessAborted(clock, answerLimitMs, pollController.signal).then((): never => {
+        throw new NoAnswerError(`no answer within ${answerLimitMs / 1000} s`)
       })
       try {
-        return await awaitUnlessAborted(Promise.race([question(signal), timeout]), stopSignal)
+        return await awaitUnlessAborted(Promise.race([runPoll(signal), timeoutPromise]), stopSignal)
       } finally {
-        questions++
-        usedMs += clock.monotonic() - startedAt
-        timeout.catch(() => {}) // The timeout lost the race, so ignore its rejection.
-        controller.abort()
+        pollCount++
+        usedMs += clock.monotonic() - pollStartMs
+        timeoutPromise.catch(() => {}) // The timeout lost the race, so ignore its rejection.
+        pollController.abort()
       }
     },
     async wait(maxMs = pauseLengthMs) {
-      const startedAt = clock.monotonic()
+      const pauseStartMs = clock.monotonic()
       await sleepUnlessAborted(clock, Math.min(pauseLengthMs, Math.max(maxMs, minPauseSeconds * 1000)), stopSignal)
-      usedMs += Math.min(pauseLengthMs, clock.monotonic() - startedAt)
+      usedMs += Math.min(pauseLengthMs, clock.monotonic() - pauseStartMs)
     },
     secondsLeft: () => Math.round(getRemainingMs() / 1000),
-    isOver: () => getRemainingMs() === 0 && questions >= leastQuestions,
+    isOver: () => getRemainingMs() === 0 && pollCount >= minPollCount,
   }
 }

@@ -17,9 +17,9 @@ export interface RunDriver extends ResumeState {
    * with that error.
    */
   tryToRecord(...events: readonly RunEvent[]): Promise<boolean>
-  emit(progress: RunProgressEvent): void
+  emit(progressEvent: RunProgressEvent): void
   /** Returns the reason why nothing new may start at this part, if there is one. Throws `JournalWriteError`. */
-  halted(part: PartId): RunStopReason | undefined
+  halted(partId: PartId): RunStopReason | undefined
   /** Aborted as soon as nothing new may start, so that waiting ends at once. */
   readonly stopSignal: AbortSignal
   /**
@@ -29,12 +29,12 @@ export interface RunDriver extends ResumeState {
   readonly activeSteps: Set<PartId>
   readonly underWay: Set<PartId>
   /** Set within a lane, and called right before a step starts new work. Returns a reason if the step must not start. */
-  admit?(part: PartId): Promise<RunStopReason | undefined>
+  admit?(partId: PartId): Promise<RunStopReason | undefined>
 }
 
 export function createRunDriver(initialState: RunState, ports: EnginePorts): RunDriver {
   const { journal, clock, hold, interruption } = ports
-  const tracker = createRunStateTracker(initialState)
+  const stateTracker = createRunStateTracker(initialState)
   const failController = new AbortController()
 
   function emit(event: RunEvent | RunProgressEvent): void {
@@ -54,7 +54,7 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
       throw failController.signal.reason
     }
     for (const event of events) {
-      tracker.applyEvent(event)
+      stateTracker.applyEvent(event)
       emit(event)
     }
   }
@@ -78,7 +78,7 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
   }
 
   return {
-    state: tracker.state,
+    state: stateTracker.state,
     ports,
     record,
     tryToRecord,
@@ -106,9 +106,9 @@ export function createStepContext(
     finished: () => finishedActions(state),
     planned: () => listActions(state.plan),
     recordName: name => record({ event: 'step-named', part, name }),
-    nameOf: step => state.names.get(step),
+    nameOf: stepId => state.names.get(stepId),
     signal,
-    log: (text, level) => emit({ event: 'said', part, text, ...(level === 'warning' && { isWarning: true }) }),
+    log: (text, logLevel) => emit({ event: 'said', part, text, ...(logLevel === 'warning' && { isWarning: true }) }),
   }
 }
 

@@ -52,14 +52,14 @@ export async function executeResumedRun(state: RunState, ports: EnginePorts): Pr
 export async function cleanUpAndAbandonRun(
   state: RunState,
   ports: EnginePorts,
-  userName: string,
+  operatorName: string,
   reason: string,
 ): Promise<RunOutcome> {
   assertResumable(state, ports)
   const driver = createRunDriver(state, ports)
   const leftDown = await closeOpenDurings(driver)
   if (leftDown) return pauseOrFail(driver, leftDown)
-  await driver.record({ event: 'run-abandoned', by: userName, reason })
+  await driver.record({ event: 'run-abandoned', by: operatorName, reason })
   return { run: 'abandoned' }
 }
 
@@ -69,12 +69,12 @@ function getDriverIdentity({ identity, hold }: EnginePorts) {
 
 async function runRemainingParts(driver: RunDriver): Promise<RunOutcome> {
   const { plan } = driver.state
-  const stop = await runPartsUntilOneStops(driver, plan.stages.slice(findResumeStageIndex(plan, driver)), stage =>
+  const stopReason = await runPartsUntilOneStops(driver, plan.stages.slice(findResumeStageIndex(plan, driver)), stage =>
     runPartsUntilOneStops(driver, groupGatesThatMustStayHealthy(listRemainingParts(stage.parts, driver)), part =>
       part.kind === 'rolling' ? runRollingPart(driver, part) : runPart(driver, part),
     ),
   )
-  if (stop) return pauseOrFail(driver, stop)
+  if (stopReason) return pauseOrFail(driver, stopReason)
   return finish(driver)
 }
 
@@ -111,8 +111,8 @@ async function pauseOrFail(driver: RunDriver, stop: RunStopReason): Promise<RunO
 async function closeOpenDurings(driver: RunDriver): Promise<RunStopReason | undefined> {
   const duringBlocks: DuringBlock[] = []
   visitPlan(driver.state.plan, { during: block => duringBlocks.push(block) })
-  const leftDown = await Promise.all(duringBlocks.map(block => runPendingDuringCleanup(driver, block)))
-  return leftDown.find(stop => stop !== undefined)
+  const cleanupResults = await Promise.all(duringBlocks.map(block => runPendingDuringCleanup(driver, block)))
+  return cleanupResults.find(stopReason => stopReason !== undefined)
 }
 
 /**
@@ -138,7 +138,7 @@ async function findStepsInProgress(driver: RunDriver): Promise<void> {
 /** Runs `work`, and on Ctrl-C tells the operator which steps the run is waiting for. */
 async function withStopMessages(driver: RunDriver, work: () => Promise<RunOutcome>): Promise<RunOutcome> {
   const { stop, detach } = driver.ports.interruption
-  const sayWhatIsAwaited = (): void => {
+  const announceStopping = (): void => {
     const runningSteps = [...driver.activeSteps]
     const text =
       runningSteps.length === 0
@@ -146,18 +146,18 @@ async function withStopMessages(driver: RunDriver, work: () => Promise<RunOutcom
         : `Stopping as soon as this is done: ${runningSteps.join(', ')}. Press Ctrl-C again to leave now; it then finishes by itself.`
     driver.emit({ event: 'stopping', text })
   }
-  const sayLeaving = (): void =>
+  const announceDetaching = (): void =>
     driver.emit({
       event: 'stopping',
       text: 'Leaving. Steps that run on nodes finish by themselves. First, services that were stopped on purpose are started again.',
     })
-  stop.addEventListener('abort', sayWhatIsAwaited)
-  detach.addEventListener('abort', sayLeaving)
+  stop.addEventListener('abort', announceStopping)
+  detach.addEventListener('abort', announceDetaching)
   try {
     return await work()
   } finally {
-    stop.removeEventListener('abort', sayWhatIsAwaited)
-    detach.removeEventListener('abort', sayLeaving)
+    stop.removeEventListener('abort', announceStopping)
+    detach.removeEventListener('abort', announceDetaching)
   }
 }
 
@@ -171,10 +171,10 @@ function assertRunnablePlan(plan: Plan, { performers, checkers }: EnginePorts): 
     throw new RunRefusedError(`This version of dcosctl does not know parts of the plan: ${[...unknown].join(', ')}.`, [
       'use the version of dcosctl that made the plan',
     ])
-  const blockedIds: string[] = []
-  visitPlan(plan, { rolling: ({ id, atMost }) => atMost >= 1 || blockedIds.push(id) })
-  if (blockedIds.length > 0)
-    throw new RunRefusedError(`The plan lets no lane of ${blockedIds.join(', ')} begin: at most 0 at once.`)
+  const zeroLaneIds: string[] = []
+  visitPlan(plan, { rolling: ({ id, atMost }) => atMost >= 1 || zeroLaneIds.push(id) })
+  if (zeroLaneIds.length > 0)
+    throw new RunRefusedError(`The plan lets no lane of ${zeroLaneIds.join(', ')} begin: at most 0 at once.`)
   const twice = findDuplicatePartIds(plan)
   if (twice.length > 0) throw new RunRefusedError(`The plan names several parts the same: ${twice.join(', ')}.`)
 }

@@ -32,29 +32,29 @@ interface GatePoll {
  */
 export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): Promise<RunStopReason | undefined> {
   const { clock } = driver.ports
-  const polls = gates.map(
+  const gatePolls = gates.map(
     (gate): GatePoll => ({ gate, countdown: startPollCountdown(gate.patience, clock, driver.stopSignal) }),
   )
-  let [waitingFor] = polls
+  let [blockingPoll] = gatePolls
   for (;;) {
-    const round = polls.filter(({ isOverridden }) => !isOverridden)
+    const round = gatePolls.filter(({ isOverridden }) => !isOverridden)
     for (const [index, poll] of round.entries()) {
       const stop = await pollOnce(driver, poll)
       if (stop) return stop
       if (poll.isOverridden || poll.wellSince !== undefined) continue
       // Later gates are not polled while this one fails, so their healthy time starts over.
       for (const laterPoll of round.slice(index)) Object.assign(laterPoll, { wellSince: undefined, hasPassed: false })
-      waitingFor = poll
+      blockingPoll = poll
       break
     }
-    const openPolls = polls.filter(({ hasPassed }) => !hasPassed)
-    if (openPolls.length === 0) return undefined
-    await waitingFor?.countdown.wait(Math.max(...openPolls.map(poll => msUntilSteady(poll, clock.monotonic()))))
+    const unpassedPolls = gatePolls.filter(({ hasPassed }) => !hasPassed)
+    if (unpassedPolls.length === 0) return undefined
+    await blockingPoll?.countdown.wait(Math.max(...unpassedPolls.map(poll => msUntilSteady(poll, clock.monotonic()))))
   }
 }
 
-const msUntilSteady = ({ gate, wellSince }: GatePoll, now: number): number =>
-  wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (now - wellSince)
+const msUntilSteady = ({ gate, wellSince }: GatePoll, nowMs: number): number =>
+  wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (nowMs - wellSince)
 
 async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReason | undefined> {
   const { gate, countdown } = poll
@@ -64,11 +64,11 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   if (verdict.well && poll.hasPassed) return undefined
   driver.emit({ event: 'gate-asked', part, verdict, secondsLeft: countdown.secondsLeft() })
 
-  const now = driver.ports.clock.monotonic()
+  const nowMs = driver.ports.clock.monotonic()
   const { override } = getPartOrThrow(driver.state.gates, part)
   if (override && (verdict.affected ?? []).every(id => override.covers?.includes(id) ?? true)) poll.isOverridden = true
-  poll.wellSince = verdict.well ? (poll.wellSince ?? now) : undefined
-  poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, now) <= 0
+  poll.wellSince = verdict.well ? (poll.wellSince ?? nowMs) : undefined
+  poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, nowMs) <= 0
   if (poll.hasPassed) await driver.record({ event: 'gate-passed', part, verdict })
   if (poll.hasPassed || verdict.well) {
     poll.lastSaw = undefined
@@ -76,10 +76,10 @@ async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReaso
   }
   if (verdict.saw !== poll.lastSaw) await driver.record({ event: 'gate-unwell', part, verdict })
   poll.lastSaw = verdict.saw
-  const isOver = countdown.isOver()
+  const isTimeUp = countdown.isOver()
   // If a node has just been dropped, poll again: the answer may be different without it.
-  const hasLeft = await dropGoneNodesThrottled(driver, isOver)
-  return isOver && !hasLeft ? (driver.halted(part) ?? toGateStop(gate, verdict)) : undefined
+  const hasDroppedNode = await dropGoneNodesThrottled(driver, isTimeUp)
+  return isTimeUp && !hasDroppedNode ? (driver.halted(part) ?? toGateStop(gate, verdict)) : undefined
 }
 
 async function runCheck<C extends CheckData>(
@@ -87,11 +87,11 @@ async function runCheck<C extends CheckData>(
   { id, check }: Gate<C>,
   countdown: PollCountdown,
 ): Promise<CheckVerdict | undefined> {
-  const kind: C['ask'] = check.ask
-  const checker: GateChecker<C, unknown> = ports.checkers[kind]
+  const checkType: C['ask'] = check.ask
+  const checker: GateChecker<C, unknown> = ports.checkers[checkType]
   try {
-    const info = { ...state, listOverridden: () => listOverriddenChecks(state) }
-    const answer = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), info))
+    const runInfo = { ...state, listOverridden: () => listOverriddenChecks(state) }
+    const answer = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), runInfo))
     if (answer === undefined) return undefined
     const { saw, remedy } = answer.value
     return { ...answer.value, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
@@ -103,15 +103,15 @@ async function runCheck<C extends CheckData>(
 }
 
 const listOverriddenChecks = ({ plan, gates }: RunState): readonly OverriddenCheck[] =>
-  [...gates].flatMap(([id, { is, verdict }]) => {
-    const check = is === 'passed' && verdict?.well === false ? findGate(plan, id)?.check : undefined
+  [...gates].flatMap(([gateId, { is, verdict }]) => {
+    const check = is === 'passed' && verdict?.well === false ? findGate(plan, gateId)?.check : undefined
     return check ? { check, affected: verdict?.affected } : []
   })
 
 /** Returns true if the step that follows this gate has been started before. */
-function wasStepStarted({ plan, steps }: RunState, gate: PartId): boolean {
-  const step = findStepAfterGate(plan, gate)
-  return step !== undefined && getPartOrThrow(steps, step).is !== 'not-started'
+function wasStepStarted({ plan, steps }: RunState, gateId: PartId): boolean {
+  const nextStepId = findStepAfterGate(plan, gateId)
+  return nextStepId !== undefined && getPartOrThrow(steps, nextStepId).is !== 'not-started'
 }
 
 function toGateStop({ id, title, patience }: Gate<CheckData>, { saw, wanted, remedy }: CheckVerdict): RunStopReason {

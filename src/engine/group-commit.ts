@@ -13,25 +13,25 @@ export interface AppendableFile {
  * fail with the same error, because the file's contents are then unknown.
  */
 export function createGroupCommitJournal(file: AppendableFile, lastSeq: number, clock: Pick<Clock, 'now'>): Journal {
-  let seq = lastSeq
+  let sequenceNumber = lastSeq
   let queuedLines = ''
   let nextCommit: Promise<void> | undefined
   let currentCommit: Promise<void> = Promise.resolve()
 
   async function commit(): Promise<void> {
     await currentCommit // Wait for the previous commit. Once one has failed, this always rejects.
-    const lines = queuedLines
+    const batchText = queuedLines
     queuedLines = ''
     currentCommit = Promise.resolve(nextCommit)
     nextCommit = undefined
-    await file.appendFile(lines)
+    await file.appendFile(batchText)
     await file.sync()
   }
 
   return {
     async append(events: readonly RunEvent[]): Promise<void> {
       const timestamp = clock.now().toISOString()
-      for (const event of events) queuedLines += encodeJournalRecord({ seq: ++seq, at: timestamp, event })
+      for (const event of events) queuedLines += encodeJournalRecord({ seq: ++sequenceNumber, at: timestamp, event })
       nextCommit ??= commit()
       await nextCommit
     },

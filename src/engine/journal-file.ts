@@ -18,17 +18,17 @@ export function getJournalPath(runFolder: string): string {
 
 /** Creates a journal, or rejects with EEXIST if there is one. Its folder is synced to disk before this returns. */
 export async function createJournal(runFolder: string, clock: Pick<Clock, 'now'>): Promise<JournalFile> {
-  const firstMade = await mkdir(runFolder, { recursive: true, mode: 0o700 })
+  const firstCreatedFolder = await mkdir(runFolder, { recursive: true, mode: 0o700 })
   const path = getJournalPath(runFolder)
-  const file = await open(path, 'ax', 0o600)
+  const fileHandle = await open(path, 'ax', 0o600)
   try {
-    await file.sync()
-    await syncFolders(runFolder, firstMade)
+    await fileHandle.sync()
+    await syncFolders(runFolder, firstCreatedFolder)
   } catch (error) {
-    await file.close()
+    await fileHandle.close()
     throw error
   }
-  return journalFile(path, file, [], clock)
+  return journalFile(path, fileHandle, [], clock)
 }
 
 /**
@@ -37,17 +37,17 @@ export async function createJournal(runFolder: string, clock: Pick<Clock, 'now'>
  */
 export async function openJournal(runFolder: string, clock: Pick<Clock, 'now'>): Promise<JournalFile> {
   const path = getJournalPath(runFolder)
-  const file = await open(path, constants.O_RDWR | constants.O_APPEND)
+  const fileHandle = await open(path, constants.O_RDWR | constants.O_APPEND)
   try {
-    const bytes = await file.readFile()
-    const { records, wholeBytes } = decodeJournal(bytes, path)
-    if (wholeBytes < bytes.length) {
-      await file.truncate(wholeBytes)
-      await file.sync()
+    const journalBytes = await fileHandle.readFile()
+    const { records, wholeBytes } = decodeJournal(journalBytes, path)
+    if (wholeBytes < journalBytes.length) {
+      await fileHandle.truncate(wholeBytes)
+      await fileHandle.sync()
     }
-    return journalFile(path, file, records, clock)
+    return journalFile(path, fileHandle, records, clock)
   } catch (error) {
-    await file.close()
+    await fileHandle.close()
     throw error
   }
 }
@@ -84,20 +84,20 @@ export async function salvageJournal(
 
 function journalFile(
   path: string,
-  file: FileHandle,
+  fileHandle: FileHandle,
   records: readonly JournalRecord[],
   clock: Pick<Clock, 'now'>,
 ): JournalFile {
-  const { append } = createGroupCommitJournal(file, records.length, clock)
-  return { path, records, append, close: () => file.close() }
+  const { append } = createGroupCommitJournal(fileHandle, records.length, clock)
+  return { path, records, append, close: () => fileHandle.close() }
 }
 
 /** Syncs the folders that were just created, and the one above them. */
-async function syncFolders(runFolder: string, firstMade: string | undefined): Promise<void> {
-  const lastFolder = dirname(firstMade ?? runFolder)
+async function syncFolders(runFolder: string, firstCreatedFolder: string | undefined): Promise<void> {
+  const topFolder = dirname(firstCreatedFolder ?? runFolder)
   for (let folder = runFolder; ; folder = dirname(folder)) {
     await syncFile(folder)
-    if (folder === lastFolder || folder === dirname(folder)) return
+    if (folder === topFolder || folder === dirname(folder)) return
   }
 }
 

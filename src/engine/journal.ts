@@ -18,9 +18,9 @@ export interface JournalRecord {
 export class DamagedJournalError extends DcosctlError {
   readonly readable: readonly JournalRecord[]
 
-  constructor(location: string, line: number, reason: string, intactRecords: readonly JournalRecord[]) {
+  constructor(journalPath: string, lineNumber: number, reason: string, intactRecords: readonly JournalRecord[]) {
     super('PAUSED_DOUBT', {
-      what: `${location} is damaged at line ${line}: ${reason}. The ${intactRecords.length} records before it are intact.`,
+      what: `${journalPath} is damaged at line ${lineNumber}: ${reason}. The ${intactRecords.length} records before it are intact.`,
       state: 'The journal was not changed. What the run did after that line is not recorded.',
       next: [
         suggest`start again what the run had stopped, and end it:  dcosctl run abandon --reason '…'`,
@@ -33,9 +33,9 @@ export class DamagedJournalError extends DcosctlError {
 
 /** The journal was written by a later version of dcosctl. */
 export class UnknownJournalFormatError extends DcosctlError {
-  constructor(location: string, problemText: string) {
+  constructor(journalPath: string, problemText: string) {
     super('REFUSED', {
-      what: `${location} ${problemText}.`,
+      what: `${journalPath} ${problemText}.`,
       state: 'Nothing was changed.',
       next: ['continue with the version of dcosctl that wrote it'],
     })
@@ -44,8 +44,8 @@ export class UnknownJournalFormatError extends DcosctlError {
 
 /** Returns the record as a JSON line. Its `sum` field is the SHA-256 of the line without that field. */
 export function encodeJournalRecord(record: JournalRecord): string {
-  const body = JSON.stringify({ v: version, seq: record.seq, at: record.at, event: record.event })
-  return `${body.slice(0, -1)},"sum":"${sha256Hex(body)}"}\n`
+  const recordJson = JSON.stringify({ v: version, seq: record.seq, at: record.at, event: record.event })
+  return `${recordJson.slice(0, -1)},"sum":"${sha256Hex(recordJson)}"}\n`
 }
 
 /**
@@ -57,19 +57,19 @@ export interface DecodedJournal {
 }
 
 /**
- * Parses a journal's bytes into records. `location` names the journal in errors. Throws `DamagedJournalError` or
+ * Parses a journal's bytes into records. `journalPath` names the journal in errors. Throws `DamagedJournalError` or
  * `UnknownJournalFormatError`.
  */
-export function decodeJournal(bytes: Uint8Array, location: string): DecodedJournal {
+export function decodeJournal(bytes: Uint8Array, journalPath: string): DecodedJournal {
   const records: JournalRecord[] = []
-  let offset = 0
+  let lineStart = 0
   for (;;) {
-    const end = bytes.indexOf(newline, offset)
-    if (end === -1) return { records, wholeBytes: offset }
-    const line = new TextDecoder().decode(bytes.subarray(offset, end))
-    if (line.includes(zeroedSector) && bytes.indexOf(newline, end + 1) === -1) return { records, wholeBytes: offset }
-    records.push(decodeRecord(line, records, location))
-    offset = end + 1
+    const end = bytes.indexOf(newline, lineStart)
+    if (end === -1) return { records, wholeBytes: lineStart }
+    const line = new TextDecoder().decode(bytes.subarray(lineStart, end))
+    if (line.includes(zeroedSector) && bytes.indexOf(newline, end + 1) === -1) return { records, wholeBytes: lineStart }
+    records.push(decodeRecord(line, records, journalPath))
+    lineStart = end + 1
   }
 }
 
@@ -81,17 +81,17 @@ const newline = 0x0a
 const zeroedSector = '\0'.repeat(512)
 const checksumPattern = /^(.*),"sum":"([0-9a-f]{64})"\}$/s
 
-function decodeRecord(line: string, priorRecords: readonly JournalRecord[], location: string): JournalRecord {
+function decodeRecord(line: string, priorRecords: readonly JournalRecord[], journalPath: string): JournalRecord {
   const seq = priorRecords.length + 1
   const damageError = (reason: string): DamagedJournalError =>
-    new DamagedJournalError(location, seq, reason, priorRecords)
+    new DamagedJournalError(journalPath, seq, reason, priorRecords)
 
-  const [, body, sum] = checksumPattern.exec(line) ?? []
-  const isIntact = body !== undefined && sum === sha256Hex(`${body}}`)
+  const [, jsonBeforeSum, checksum] = checksumPattern.exec(line) ?? []
+  const isIntact = jsonBeforeSum !== undefined && checksum === sha256Hex(`${jsonBeforeSum}}`)
   const record = tryParseObject(line)
   if (record && 'v' in record && record.v !== version && (isIntact || seq === 1))
     throw new UnknownJournalFormatError(
-      location,
+      journalPath,
       `is written in format ${String(record.v)} (line ${seq}); this dcosctl reads format ${version}`,
     )
   if (!record || !isIntact) throw damageError('its checksum does not fit')
@@ -101,7 +101,7 @@ function decodeRecord(line: string, priorRecords: readonly JournalRecord[], loca
   const event = runEventSchema.safeParse('event' in record ? record.event : undefined)
   if (!event.success)
     throw new UnknownJournalFormatError(
-      location,
+      journalPath,
       `holds an event this dcosctl does not know (line ${seq}: ${event.error.message})`,
     )
   if ((seq === 1) !== (event.data.event === 'run-started')) throw damageError('run-started stands first and only there')

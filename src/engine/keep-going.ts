@@ -13,13 +13,13 @@ export const haltsWholeRun = ({ why, stillRuns }: RunStopReason): boolean =>
 export async function runPartsUntilOneStops<P>(
   driver: RunDriver,
   parts: Iterable<P>,
-  run: (part: P) => Promise<RunStopReason | undefined>,
+  runPart: (part: P) => Promise<RunStopReason | undefined>,
 ): Promise<RunStopReason | undefined> {
   let firstStop: RunStopReason | undefined
   for (const part of parts) {
-    const stop = await run(part)
-    if (stop && (haltsWholeRun(stop) || !driver.state.plan.keepGoing)) return stop
-    firstStop ??= stop
+    const stopReason = await runPart(part)
+    if (stopReason && (haltsWholeRun(stopReason) || !driver.state.plan.keepGoing)) return stopReason
+    firstStop ??= stopReason
   }
   return firstStop
 }

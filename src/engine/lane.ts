@@ -16,23 +16,23 @@ import { findWindowStop, hasLaneBegun } from './window.ts'
  */
 export async function runLane(
   driver: RunDriver,
-  rules: RollingPart,
+  rollingPart: RollingPart,
   { node, parts }: Lane,
   reason: string | undefined,
   activeLanes: ActiveLanes,
   canary: boolean,
 ): Promise<void> {
-  const rollingId = rules.id
-  const notItsTurn: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
+  const rollingId = rollingPart.id
+  const lostTurnStop: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
   const steps = parts.filter(part => part.kind === 'step')
   const guardedIds = steps.filter(({ isHook }, index) => index === 0 || !isHook).map(({ id }) => id)
   const isTooLate = (): boolean =>
-    !hasLaneBegun(driver.state, { node, parts }) && findWindowStop(driver, rules) !== undefined
+    !hasLaneBegun(driver.state, { node, parts }) && findWindowStop(driver, rollingPart) !== undefined
   // Confirm the node's turn before each step, since gates, a pause or the step before may have taken hours.
-  const admit = async (part: PartId): Promise<RunStopReason | undefined> =>
-    !guardedIds.includes(part) || ((await isStillNodesTurn(driver, rules, node, activeLanes)) && !isTooLate())
+  const admit = async (partId: PartId): Promise<RunStopReason | undefined> =>
+    !guardedIds.includes(partId) || ((await isStillNodesTurn(driver, rollingPart, node, activeLanes)) && !isTooLate())
       ? undefined
-      : (driver.halted(part) ?? notItsTurn)
+      : (driver.halted(partId) ?? lostTurnStop)
   const leaves = (part: PartId): RunStopReason | undefined =>
     isNodeDropped(driver, node) ? { part, why: 'step', reason: `${node} has left the run` } : undefined
   try {
@@ -41,7 +41,7 @@ export async function runLane(
     if (stop && !haltsWholeRun(stop)) await dropGoneNodesFromRun(driver)
     if (isNodeDropped(driver, node)) return
     if (!stop) await driver.record({ event: 'lane-finished', rolling: rollingId, node })
-    else if (stop === notItsTurn) activeLanes.toRetry.unshift({ node })
+    else if (stop === lostTurnStop) activeLanes.toRetry.unshift({ node })
     else if (haltsWholeRun(stop)) activeLanes.haltReason ??= stop
     else {
       activeLanes.failedLanes.push({ node, stop, canary })

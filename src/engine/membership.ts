@@ -22,24 +22,24 @@ const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
 export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
   const pendingCheck = lastChecks.get(driver.state)?.pendingCheck
   if (pendingCheck) return pendingCheck
-  const check: MembershipCheck = { atMs: driver.ports.clock.monotonic() }
-  lastChecks.set(driver.state, check)
-  check.pendingCheck = findAndDrop(driver).finally(() => {
-    check.pendingCheck = undefined
+  const membershipCheck: MembershipCheck = { atMs: driver.ports.clock.monotonic() }
+  lastChecks.set(driver.state, membershipCheck)
+  membershipCheck.pendingCheck = findAndDrop(driver).finally(() => {
+    membershipCheck.pendingCheck = undefined
   })
-  return check.pendingCheck
+  return membershipCheck.pendingCheck
 }
 
 /**
  * Checks for gone nodes at intervals during a wait, or at once if `isLastChance`. Returns true if a node was dropped.
  */
 export async function dropGoneNodesThrottled(driver: RunDriver, isLastChance: boolean): Promise<boolean> {
-  const now = driver.ports.clock.monotonic()
-  const lastCheck = lastChecks.get(driver.state) ?? { atMs: now }
+  const nowMs = driver.ports.clock.monotonic()
+  const lastCheck = lastChecks.get(driver.state) ?? { atMs: nowMs }
   lastChecks.set(driver.state, lastCheck)
-  const countBefore = driver.state.dropped.size
-  if (isLastChance || now - lastCheck.atMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
-  return driver.state.dropped.size > countBefore
+  const oldDroppedCount = driver.state.dropped.size
+  if (isLastChance || nowMs - lastCheck.atMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
+  return driver.state.dropped.size > oldDroppedCount
 }
 
 async function findAndDrop({
@@ -49,16 +49,16 @@ async function findAndDrop({
   record,
 }: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
   if (!ports.membership) return []
-  const result = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopSignal).catch(
+  const missingResult = await awaitUnlessAborted(ports.membership.findMissing(state.plan, ports.ctx), stopSignal).catch(
     () => undefined,
   )
-  const missingNodes = (result?.value ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
+  const missingNodes = (missingResult?.value ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
   const goneNodes = missingNodes.filter(({ isGone, inMaintenance }) => isGone || inMaintenance)
-  const events = goneNodes.map(
+  const dropEvents = goneNodes.map(
     ({ node, id, isGone }) =>
       ({ event: 'node-dropped', node, id, ...(!isGone && { inMaintenance: true as const }) }) as const,
   )
-  if (events.length > 0) await record(...events)
+  if (dropEvents.length > 0) await record(...dropEvents)
   return missingNodes.filter(({ isGone, inMaintenance }) => !isGone && !inMaintenance)
 }
 

@@ -22,26 +22,26 @@ export async function chooseNextLane(
 ): Promise<{ start: NodeName; reason: string } | { stop: RunStopReason } | { thinkAgain: true }> {
   const { ports, stopSignal } = driver
   const countdown = startPollCountdown(part.patience, ports.clock, stopSignal)
-  let lastSaid: string | undefined
+  let lastWaitText: string | undefined
 
   for (;;) {
-    const lanes = lanesOf(activeLanes, waitingNodes)
-    const { underWay } = lanes
-    const choice = await countdown.ask(() => choose(driver, part, lanes)).catch(toWaitChoice)
+    const laneOverview = lanesOf(activeLanes, waitingNodes)
+    const { underWay } = laneOverview
+    const choice = await countdown.ask(() => choose(driver, part, laneOverview)).catch(toWaitChoice)
     if (!choice || driver.stopSignal.aborted) return { thinkAgain: true }
     const { value } = choice
     if ('start' in value) return value
 
     if (await dropGoneNodesThrottled(driver, underWay.length === 0 && countdown.isOver())) return { thinkAgain: true }
-    if (value.wait !== lastSaid) driver.emit({ event: 'waiting', part: part.id, text: value.wait })
-    lastSaid = value.wait
+    if (value.wait !== lastWaitText) driver.emit({ event: 'waiting', part: part.id, text: value.wait })
+    lastWaitText = value.wait
     if (underWay.length > 0) {
-      const controller = new AbortController()
+      const pauseController = new AbortController()
       await awaitUnlessAborted(
-        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, part, controller.signal)]),
+        Promise.race([activeLanes.laneEnded.promise, pauseFor(driver, part, pauseController.signal)]),
         stopSignal,
       )
-      controller.abort()
+      pauseController.abort()
       return { thinkAgain: true }
     }
     const remedyField = value.remedy !== undefined && { remedy: value.remedy }
@@ -100,8 +100,8 @@ function hasVerified({ plan, gates }: RunState, checkType: string): boolean {
   const gateResults: boolean[] = []
   visitPlan(plan, {
     gate({ id, check }) {
-      const gate = check.ask === checkType ? gates.get(id) : undefined
-      if (gate?.is === 'passed') gateResults.push(gate.verdict?.well === true)
+      const gateState = check.ask === checkType ? gates.get(id) : undefined
+      if (gateState?.is === 'passed') gateResults.push(gateState.verdict?.well === true)
     },
   })
   return gateResults.length > 0 && !gateResults.includes(false)
@@ -115,6 +115,6 @@ function pauseFor({ ports }: RunDriver, { patience }: RollingPart, signal: Abort
   return sleepUnlessAborted(ports.clock, Math.max(patience.every, 1) * 1000, signal)
 }
 
-function describeNoChoice({ title, patience }: RollingPart, reason: string): string {
-  return `${title}: the next node can't start: ${reason}${patience.within === 0 ? '' : ` (waited ${formatTimeLimit(patience.within)})`}`
+function describeNoChoice({ title, patience }: RollingPart, waitReason: string): string {
+  return `${title}: the next node can't start: ${waitReason}${patience.within === 0 ? '' : ` (waited ${formatTimeLimit(patience.within)})`}`
 }

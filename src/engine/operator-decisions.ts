@@ -20,44 +20,44 @@ export type StepResolution = Extract<RunEvent, { event: 'resolved' }>['as']
 /** Returns the event for `run resolve PART --as done|not-done|repair`. Throws `RunRefusedError`. */
 export function createResolveStepEvent(
   state: RunState,
-  step: PartId,
+  stepId: PartId,
   resolution: StepResolution,
-  userName: string,
+  operatorName: string,
   reason: string,
 ): RunEvent {
   assertUnfinished(state)
-  const stepState = state.steps.get(step)
+  const stepState = state.steps.get(stepId)
   if (!stepState)
-    throw new RunRefusedError(`Run ${state.run} has no step ${step}.`, [suggest`see its steps:  dcosctl run show`])
+    throw new RunRefusedError(`Run ${state.run} has no step ${stepId}.`, [suggest`see its steps:  dcosctl run show`])
   if (stepState.is === 'finished')
-    throw new RunRefusedError(`${step} is finished (${stepState.evidence}); it needs no answer.`)
+    throw new RunRefusedError(`${stepId} is finished (${stepState.evidence}); it needs no answer.`)
   if (stepState.is === 'not-started')
-    throw new RunRefusedError(`${step} has not started yet. Continue with \`dcosctl run resume\`.`)
-  return { event: 'resolved', part: step, as: resolution, by: userName, reason: requireReason(reason) }
+    throw new RunRefusedError(`${stepId} has not started yet. Continue with \`dcosctl run resume\`.`)
+  return { event: 'resolved', part: stepId, as: resolution, by: operatorName, reason: requireReason(reason) }
 }
 
 /**
  * Returns the event for `run hold NODE`, which keeps the node's lane from starting until it is released. Throws
  * `RunRefusedError`.
  */
-export function createHoldNodeEvent(state: RunState, node: NodeName, userName: string, reason: string): RunEvent {
+export function createHoldNodeEvent(state: RunState, node: NodeName, operatorName: string, reason: string): RunEvent {
   assertUnfinished(state)
-  const lane = [...state.rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
-  if (!lane) throw new RunRefusedError(`${node} is not a node of run ${state.run}.`, ['dcosctl run show'])
-  if (lane.is === 'finished') throw new RunRefusedError(`${node} is already done, so it can't be put on hold.`)
-  if (lane.is === 'dropped') throw new RunRefusedError(`${node} has left the run, so it can't be put on hold.`)
-  if (lane.is === 'under-way')
+  const laneState = [...state.rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
+  if (!laneState) throw new RunRefusedError(`${node} is not a node of run ${state.run}.`, ['dcosctl run show'])
+  if (laneState.is === 'finished') throw new RunRefusedError(`${node} is already done, so it can't be put on hold.`)
+  if (laneState.is === 'dropped') throw new RunRefusedError(`${node} has left the run, so it can't be put on hold.`)
+  if (laneState.is === 'under-way')
     throw new RunRefusedError(
       `${node} was already started, so it can't be put on hold. \`dcosctl run resume\` finishes it.`,
     )
-  return { event: 'held', node, by: userName, reason: requireReason(reason) }
+  return { event: 'held', node, by: operatorName, reason: requireReason(reason) }
 }
 
 /** Returns the event that ends a node's hold. Throws `RunRefusedError`. */
-export function createReleaseNodeHoldEvent(state: RunState, node: NodeName, userName: string): RunEvent {
+export function createReleaseNodeHoldEvent(state: RunState, node: NodeName, operatorName: string): RunEvent {
   assertUnfinished(state)
   if (!state.held.has(node)) throw new RunRefusedError(`${node} is not on hold in run ${state.run}.`)
-  return { event: 'released', node, by: userName }
+  return { event: 'released', node, by: operatorName }
 }
 
 function assertUnfinished({ run, status }: RunState): void {
@@ -77,7 +77,7 @@ function requireReason(reason: string): string {
 }
 
 function suggestOverrides({ gates, plan }: RunState): string[] {
-  return [...gates].flatMap(([id, { is }]) =>
-    is === 'unwell' && findGate(plan, id)?.noOverride === undefined ? [`--override ${id}`] : [],
+  return [...gates].flatMap(([gateId, { is }]) =>
+    is === 'unwell' && findGate(plan, gateId)?.noOverride === undefined ? [`--override ${gateId}`] : [],
   )
 }

@@ -8,10 +8,10 @@ import { runStep } from './step.ts'
 
 /** Runs a step whose failure is only a warning. Returns a reason to stop only if the whole run has to halt. */
 export async function runOptionalStep(driver: RunDriver, step: Step): Promise<RunStopReason | undefined> {
-  const stop = await runStep(driver, step)
-  if (!stop || haltsWholeRun(stop)) return stop
+  const stopReason = await runStep(driver, step)
+  if (!stopReason || haltsWholeRun(stopReason)) return stopReason
   if (getPartOrThrow(driver.state.steps, step.id).is !== 'failed')
-    await driver.record({ event: 'step-failed', part: step.id, error: stop.reason })
+    await driver.record({ event: 'step-failed', part: step.id, error: stopReason.reason })
   driver.emit({ event: 'said', part: step.id, text: 'This is only a warning. The run goes on.' })
   return undefined
 }

@@ -9,90 +9,90 @@ type PlanVisitor = {
 }
 
 /** Calls the visitor for each part, including nested ones, in the order of the plan. */
-export function visitParts(parts: readonly PlanPart[], visit: PlanVisitor): void {
+export function visitParts(parts: readonly PlanPart[], visitor: PlanVisitor): void {
   for (const part of parts) {
     switch (part.kind) {
       case 'step':
-        visit.step?.(part)
+        visitor.step?.(part)
         break
       case 'gate':
-        visit.gate?.(part)
+        visitor.gate?.(part)
         break
       case 'during':
-        visit.during?.(part)
-        visitParts([part.open, ...part.parts, part.close], visit)
+        visitor.during?.(part)
+        visitParts([part.open, ...part.parts, part.close], visitor)
         break
       case 'rolling':
-        visit.rolling?.(part)
-        for (const lane of part.lanes) visitParts(lane.parts, visit)
+        visitor.rolling?.(part)
+        for (const lane of part.lanes) visitParts(lane.parts, visitor)
         break
     }
   }
 }
 
-export function visitPlan(plan: Plan, visit: PlanVisitor): void {
-  for (const stage of plan.stages) visitParts(stage.parts, visit)
+export function visitPlan(plan: Plan, visitor: PlanVisitor): void {
+  for (const stage of plan.stages) visitParts(stage.parts, visitor)
 }
 
 export function findGate(plan: Plan, id: PartId): Gate | undefined {
-  let match: Gate | undefined
+  let foundGate: Gate | undefined
   visitPlan(plan, {
     gate: gate => {
-      if (gate.id === id) match = gate
+      if (gate.id === id) foundGate = gate
     },
   })
-  return match
+  return foundGate
 }
 
 export function findStep(plan: Plan, id: PartId): Step | undefined {
-  let match: Step | undefined
+  let foundStep: Step | undefined
   visitPlan(plan, {
     step: step => {
-      if (step.id === id) match = step
+      if (step.id === id) foundStep = step
     },
   })
-  return match
+  return foundStep
 }
 
 /** Maps each gate to the step after it. Cached per plan, because every poll of every gate needs it. */
 const stepAfterGateCache = new WeakMap<Plan, ReadonlyMap<PartId, PartId>>()
 
 /** Returns the next step after a gate, unless a `during` or `rolling` comes between them. */
-export function findStepAfterGate(plan: Plan, gate: PartId): PartId | undefined {
-  const steps = stepAfterGateCache.get(plan) ?? mapGatesToSteps(plan)
-  stepAfterGateCache.set(plan, steps)
-  return steps.get(gate)
+export function findStepAfterGate(plan: Plan, gateId: PartId): PartId | undefined {
+  const stepByGate = stepAfterGateCache.get(plan) ?? mapGatesToSteps(plan)
+  stepAfterGateCache.set(plan, stepByGate)
+  return stepByGate.get(gateId)
 }
 
 /** Returns the gates that guard this step, in order. The inverse of `findStepAfterGate`. */
-export function listGatesBeforeStep(plan: Plan, step: PartId): readonly Gate[] {
+export function listGatesBeforeStep(plan: Plan, stepId: PartId): readonly Gate[] {
   const gates: Gate[] = []
-  visitPlan(plan, { gate: gate => findStepAfterGate(plan, gate.id) === step && gates.push(gate) })
+  visitPlan(plan, { gate: gate => findStepAfterGate(plan, gate.id) === stepId && gates.push(gate) })
   return gates
 }
 
 function mapGatesToSteps(plan: Plan): ReadonlyMap<PartId, PartId> {
-  const steps = new Map<PartId, PartId>()
-  const gates: PartId[] = []
+  const stepByGate = new Map<PartId, PartId>()
+  const pendingGateIds: PartId[] = []
   visitPlan(plan, {
-    gate: ({ id }) => gates.push(id),
+    gate: ({ id }) => pendingGateIds.push(id),
     step: ({ id }) => {
-      for (const gate of gates.splice(0)) steps.set(gate, id)
+      for (const gateId of pendingGateIds.splice(0)) stepByGate.set(gateId, id)
     },
-    during: () => gates.splice(0),
-    rolling: () => gates.splice(0),
+    during: () => pendingGateIds.splice(0),
+    rolling: () => pendingGateIds.splice(0),
   })
-  return steps
+  return stepByGate
 }
 
 /** Returns the ids that occur more than once. A plan with any of them can't be journaled. */
 export function findDuplicatePartIds(plan: Plan): PartId[] {
   const seenIds = new Set<PartId>()
   const duplicateIds = new Set<PartId>()
-  const note = ({ id }: { readonly id: PartId }): void => {
+  const recordPartId = ({ id }: { readonly id: PartId }): void => {
     if (seenIds.has(id)) duplicateIds.add(id)
     seenIds.add(id)
   }
-  visitPlan(plan, { step: note, gate: note, during: note, rolling: note })
+  visitPlan(plan, { step: recordPartId, gate: recordPartId, during: recordPartId, rolling: recordPartId })
   return [...duplicateIds]
 }

@@ -35,16 +35,16 @@ export interface StepContext {
   /** Returns the actions of all steps, in plan order. */
   planned?(): readonly ActionData[]
   /** Journals the name of what the step is about to create, so that it is found again after a crash. */
-  recordName?(name: string): Promise<void>
+  recordName?(resourceName: string): Promise<void>
   /** Returns the last name that the given step recorded with `recordName`. */
-  nameOf?(part: PartId): string | undefined
+  nameOf?(stepId: PartId): string | undefined
   /**
    * Aborted when the lock is lost or the operator detaches, but never for the cleanup step of a `during` block. The
    * handler should then stop following the step on the node and throw; that step finishes on its own.
    */
   readonly signal: AbortSignal
   /** Shows a progress message to the operator. It is not journaled, and only a warning stays on the screen. */
-  log(text: string, level?: 'warning'): void
+  log(message: string, level?: 'warning'): void
 }
 
 export interface EngineActionHandler<A extends ActionData, W> {
@@ -162,13 +162,13 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
   readonly performers: ActionHandlerMap<A, W>
   readonly checkers: GateCheckerMap<C, W>
   /** Chooses the next lane. Throwing counts as `wait`. */
-  choose(rollingPart: RollingPart<A, C>, lanes: LaneOverview, ctx: W): Promise<NextLaneChoice>
+  choose(rollingPart: RollingPart<A, C>, laneOverview: LaneOverview, ctx: W): Promise<NextLaneChoice>
   /**
    * Detects nodes that have left or joined the cluster. Without it, the plan's nodes are assumed to be all the nodes.
    */
   readonly membership?: NodeMembershipProvider<A, C, W>
   /** Returns the time to allow for one lane of this `rolling`, before the window ends. */
-  estimateLaneSeconds?(rolling: PartId): number
+  estimateLaneSeconds?(rollingId: PartId): number
   readonly journal: Journal
   readonly clock: Clock
   readonly hold: LockHandle

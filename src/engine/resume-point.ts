@@ -40,8 +40,8 @@ export function listRemainingParts<P extends PlanPart>(allParts: readonly P[], r
   const parts = withoutEndedOptionalSteps(allParts, resumeState)
   const unfinishedIndex = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, resumeState))
   const nextIndex = unfinishedIndex === -1 ? parts.length : unfinishedIndex
-  const goesOn = parts[nextIndex]
-  if (goesOn?.kind === 'step' && resumeState.underWay.has(goesOn.id)) return parts.slice(nextIndex)
+  const nextPart = parts[nextIndex]
+  if (nextPart?.kind === 'step' && resumeState.underWay.has(nextPart.id)) return parts.slice(nextIndex)
   return parts.slice(parts.slice(0, nextIndex).findLastIndex(({ kind }) => kind !== 'gate') + 1)
 }
 
@@ -52,8 +52,8 @@ export function findResumeStageIndex(plan: Plan, resumeState: ResumeState): numb
     parts.some(part => part.kind !== 'gate' && !isFinished(part, resumeState)),
   )
   const stageIndex = unfinishedIndex === -1 ? stages.length : unfinishedIndex
-  const stage = stages[stageIndex]
-  if (stage && hasProgress(stage, resumeState)) return stageIndex
+  const unfinishedStage = stages[stageIndex]
+  if (unfinishedStage && hasProgress(unfinishedStage, resumeState)) return stageIndex
   return Math.max(
     0,
     stages.slice(0, stageIndex).findLastIndex(({ parts }) => parts.some(({ kind }) => kind !== 'gate')),

@@ -16,77 +16,77 @@ import { findWindowStop, hasLaneBegun } from './window.ts'
  * earlier process started go first.
  */
 export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart): Promise<RunStopReason | undefined> {
-  const state = getPartOrThrow(driver.state.rollings, rollingPart.id)
-  const lanes = new Map(rollingPart.lanes.map(lane => [lane.node, lane]))
-  const { underWay, toRetry, waiting } = buildLaneQueues(rollingPart, state, driver.state.held)
+  const rollingState = getPartOrThrow(driver.state.rollings, rollingPart.id)
+  const lanesByNode = new Map(rollingPart.lanes.map(lane => [lane.node, lane]))
+  const { underWay, toRetry, waiting } = buildLaneQueues(rollingPart, rollingState, driver.state.held)
   const activeLanes: ActiveLanes = { underWay: new Set(), failedLanes: [], toRetry, laneEnded: Promise.withResolvers() }
-  let notChosen: RunStopReason | undefined
+  let noLaneStop: RunStopReason | undefined
 
-  const start = (node: NodeName, reason?: string): void => {
-    const lane = getPartOrThrow(lanes, node)
-    const isCanary = isCanaryPhase(rollingPart, state)
+  const startLane = (node: NodeName, startReason?: string): void => {
+    const lane = getPartOrThrow(lanesByNode, node)
+    const isCanary = isCanaryPhase(rollingPart, rollingState)
     activeLanes.underWay.add(node)
-    runLane(driver, rollingPart, lane, reason, activeLanes, isCanary).then(() => {
+    runLane(driver, rollingPart, lane, startReason, activeLanes, isCanary).then(() => {
       activeLanes.underWay.delete(node)
       activeLanes.laneEnded.resolve()
       activeLanes.laneEnded = Promise.withResolvers()
     })
   }
   const countRemaining = (): number => underWay.length + toRetry.length + waiting.length
-  let dropsSeen = driver.state.dropped.size
-  const removeDropped = (): void => {
-    if (dropsSeen === driver.state.dropped.size) return
-    dropsSeen = driver.state.dropped.size
+  let seenDropCount = driver.state.dropped.size
+  const removeDroppedNodes = (): void => {
+    if (seenDropCount === driver.state.dropped.size) return
+    seenDropCount = driver.state.dropped.size
     const isInRun = (node: NodeName) => !driver.state.dropped.has(node)
-    for (const nodes of [underWay, waiting]) keepOnly(nodes, isInRun)
-    for (const lanes of [toRetry, activeLanes.failedLanes])
-      keepOnly<{ readonly node: NodeName }>(lanes, ({ node }) => isInRun(node))
+    for (const nodeQueue of [underWay, waiting]) keepOnly(nodeQueue, isInRun)
+    for (const laneQueue of [toRetry, activeLanes.failedLanes])
+      keepOnly<{ readonly node: NodeName }>(laneQueue, ({ node }) => isInRun(node))
   }
-  const mayStart = (): boolean =>
+  const mayStartLane = (): boolean =>
     !activeLanes.haltReason &&
     !activeLanes.failure &&
-    !notChosen &&
+    !noLaneStop &&
     !driver.stopSignal.aborted &&
     !isOverBudget(rollingPart, activeLanes)
 
   for (;;) {
-    removeDropped()
-    if (activeLanes.underWay.size === 0 && !(mayStart() && countRemaining() > 0)) break
-    const window = isCanaryPhase(rollingPart, state) ? 1 : rollingPart.atMost
-    if (!mayStart() || activeLanes.underWay.size >= window || countRemaining() === 0) {
+    removeDroppedNodes()
+    if (activeLanes.underWay.size === 0 && !(mayStartLane() && countRemaining() > 0)) break
+    const maxParallelLanes = isCanaryPhase(rollingPart, rollingState) ? 1 : rollingPart.atMost
+    if (!mayStartLane() || activeLanes.underWay.size >= maxParallelLanes || countRemaining() === 0) {
       await activeLanes.laneEnded.promise
       continue
     }
-    const startedNode = underWay.shift()
-    if (startedNode) {
-      start(startedNode)
+    const resumedNode = underWay.shift()
+    if (resumedNode) {
+      startLane(resumedNode)
       continue
     }
     const windowStop = findWindowStop(driver, rollingPart)
-    const retries = toRetry
+    const retryNodes = toRetry
       .map(({ node }) => node)
-      .filter(node => !windowStop || hasLaneBegun(driver.state, getPartOrThrow(lanes, node)))
-    if (windowStop && retries.length === 0) {
+      .filter(node => !windowStop || hasLaneBegun(driver.state, getPartOrThrow(lanesByNode, node)))
+    if (windowStop && retryNodes.length === 0) {
       // A lane that is under way may yet ask for another turn.
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
-      else notChosen = getHalfDoneStop(rollingPart, driver.state) ?? windowStop
+      else noLaneStop = getHalfDoneStop(rollingPart, driver.state) ?? windowStop
       continue
     }
-    if (mustSoak(rollingPart, state)) {
+    if (mustSoak(rollingPart, rollingState)) {
       if (activeLanes.underWay.size > 0) await activeLanes.laneEnded.promise
       else await soak(driver, rollingPart)
       continue
     }
     // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
     // it all failed lanes, since the others may be waiting for one whose node is down.
-    const candidates = retries.length > 0 ? retries : waiting
-    const choice = await chooseNextLane(driver, rollingPart, candidates, activeLanes)
-    if ('start' in choice && mayStart()) {
-      const retry = toRetry.find(({ node }) => node === choice.start)
-      if (retry) toRetry.splice(toRetry.indexOf(retry), 1)
-      else waiting.splice(waiting.indexOf(choice.start), 1)
-      start(choice.start, retry ? retry.reason : choice.reason)
-    } else if ('stop' in choice) notChosen = choice.stop
+    const candidateNodes = retryNodes.length > 0 ? retryNodes : waiting
+    const laneChoice = await chooseNextLane(driver, rollingPart, candidateNodes, activeLanes)
+    if ('start' in laneChoice && mayStartLane()) {
+      const retriedLane = toRetry.find(({ node }) => node === laneChoice.start)
+      if (retriedLane) toRetry.splice(toRetry.indexOf(retriedLane), 1)
+      else waiting.splice(waiting.indexOf(laneChoice.start), 1)
+      startLane(laneChoice.start, retriedLane ? retriedLane.reason : laneChoice.reason)
+    } else if ('stop' in laneChoice) noLaneStop = laneChoice.stop
   }
 
   if (activeLanes.failure) throw activeLanes.failure.error
@@ -94,7 +94,7 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     driver.halted(rollingPart.id) ??
     activeLanes.haltReason ??
     getFailureStop(rollingPart, activeLanes) ??
-    notChosen ??
+    noLaneStop ??
     getHeldNodesStop(rollingPart, driver.state)
   )
 }
@@ -106,21 +106,21 @@ function keepOnly<T>(list: T[], shouldKeep: (item: T) => boolean): void {
 /** Sorts the unfinished lanes into queues. A hold excludes waiting and failed lanes, but not those in progress. */
 function buildLaneQueues(
   { lanes }: RollingPart,
-  state: RollingState,
+  rollingState: RollingState,
   heldNodes: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>,
 ) {
   const underWay: NodeName[] = []
   const toRetry: ActiveLanes['toRetry'] = []
-  const candidates: NodeName[] = []
+  const waitingNodes: NodeName[] = []
   for (const { node } of lanes) {
-    const lane = getPartOrThrow(state.lanes, node)
+    const lane = getPartOrThrow(rollingState.lanes, node)
     if (lane.is === 'finished' || lane.is === 'dropped') continue
     if (lane.is === 'under-way') underWay.push(node)
     else if (heldNodes.has(node)) continue
     else if (lane.is === 'stopped') toRetry.push({ node, reason: `second try; it had failed: ${lane.stop.reason}` })
-    else candidates.push(node)
+    else waitingNodes.push(node)
   }
-  return { underWay, toRetry, waiting: candidates }
+  return { underWay, toRetry, waiting: waitingNodes }
 }
 
 /**
@@ -146,8 +146,8 @@ async function soak(driver: RunDriver, { id: part, soak }: RollingPart): Promise
 
 /** Returns true if more lanes have failed than the failure budget allows, or if a canary or a hook has failed. */
 function isOverBudget({ budget, lanes }: RollingPart, { failedLanes }: ActiveLanes): boolean {
-  const isAtHook = (node: NodeName, { part: id }: RunStopReason) =>
-    lanes.find(lane => lane.node === node)?.parts.some(part => part.id === id && 'isHook' in part)
+  const isAtHook = (node: NodeName, { part: failedPartId }: RunStopReason) =>
+    lanes.find(lane => lane.node === node)?.parts.some(part => part.id === failedPartId && 'isHook' in part)
   return (
     failedLanes.length > budget.failures || failedLanes.some(({ canary, node, stop }) => canary || isAtHook(node, stop))
   )
@@ -157,8 +157,8 @@ function getFailureStop({ budget, lanes }: RollingPart, { failedLanes }: ActiveL
   const [firstFailure] = failedLanes
   if (!firstFailure) return undefined
   if (budget.failures === 0 || failedLanes.length <= budget.failures) return firstFailure.stop
-  const names = failedLanes.map(({ node }) => node).join(', ')
-  const reason = `${failedLanes.length} of ${lanes.length} nodes failed (${names}), and at most ${budget.failures} may. The first failure: ${firstFailure.stop.reason}`
+  const failedNodesText = failedLanes.map(({ node }) => node).join(', ')
+  const reason = `${failedLanes.length} of ${lanes.length} nodes failed (${failedNodesText}), and at most ${budget.failures} may. The first failure: ${firstFailure.stop.reason}`
   return { ...firstFailure.stop, why: 'budget', reason }
 }
 

@@ -21,8 +21,8 @@ export function getStateFolder({ XDG_STATE_HOME: set }: { readonly XDG_STATE_HOM
   return join(home, '.local', 'state', 'dcosctl')
 }
 
-export function getRunFolder(runs: string, run: string): string {
-  return join(runs, toSafeFolderName(run))
+export function getRunFolder(runsFolder: string, runId: string): string {
+  return join(runsFolder, toSafeFolderName(runId))
 }
 
 /** Returns a name that sorts by time, such as `2026-11-20T020000Z-7f3a`. `randomSuffix` is four hexadecimal digits. */
@@ -38,27 +38,27 @@ export type ListedRun = { readonly run: string; readonly folder: string } & (
 )
 
 /** Returns all runs in the folder, oldest first. */
-export async function listRuns(runs: string): Promise<ListedRun[]> {
-  const names = (await ignoreMissing(readdir(runs))) ?? []
-  return Promise.all(names.sort().map(name => readRun(runs, name)))
+export async function listRuns(runsFolder: string): Promise<ListedRun[]> {
+  const runIds = (await ignoreMissing(readdir(runsFolder))) ?? []
+  return Promise.all(runIds.sort().map(runId => readRun(runsFolder, runId)))
 }
 
 /**
  * Returns the newest run that is paused, active or unreadable. A killed backup does not count, since it can't be
  * resumed.
  */
-export async function findLatestUnfinishedRun(runs: string): Promise<ListedRun | undefined> {
-  return (await listRuns(runs)).findLast(isUnfinished)
+export async function findLatestUnfinishedRun(runsFolder: string): Promise<ListedRun | undefined> {
+  return (await listRuns(runsFolder)).findLast(isUnfinished)
 }
 
-export async function readRun(runs: string, run: string): Promise<ListedRun> {
-  const folder = getRunFolder(runs, run)
+export async function readRun(runsFolder: string, run: string): Promise<ListedRun> {
+  const folder = getRunFolder(runsFolder, run)
   try {
-    const records = await readJournal(folder)
-    const state = replayRunEvents(records.map(({ event }) => event))
-    const [firstRecord] = records
+    const journalRecords = await readJournal(folder)
+    const state = replayRunEvents(journalRecords.map(({ event }) => event))
+    const [firstRecord] = journalRecords
     if (!state || !firstRecord) return { run, folder, neverBegan: true }
-    return { run, folder, state, startedAt: firstRecord.at, lastAt: records.at(-1)?.at ?? firstRecord.at }
+    return { run, folder, state, startedAt: firstRecord.at, lastAt: journalRecords.at(-1)?.at ?? firstRecord.at }
   } catch (error) {
     if (hasErrorCode(error, 'ENOENT')) return { run, folder, neverBegan: true }
     return { run, folder, unreadable: error, reason: errorMessage(error) }

@@ -27,14 +27,14 @@ interface GateGroup {
 
 /** Groups consecutive gates that must stay healthy for a while, so that their waits overlap. */
 export function groupGatesThatMustStayHealthy<P extends PlanPart>(parts: readonly P[]): readonly (P | GateGroup)[] {
-  const groups: (P | GateGroup)[] = []
+  const groupedParts: (P | GateGroup)[] = []
   for (const part of parts) {
-    const lastGroup = groups.at(-1)
-    if (part.kind !== 'gate' || part.patience.steady === 0) groups.push(part)
+    const lastGroup = groupedParts.at(-1)
+    if (part.kind !== 'gate' || part.patience.steady === 0) groupedParts.push(part)
     else if (lastGroup?.kind === 'gates') lastGroup.gates.push(part)
-    else groups.push({ kind: 'gates', gates: [part] })
+    else groupedParts.push({ kind: 'gates', gates: [part] })
   }
-  return groups
+  return groupedParts
 }
 
 export function runPart(driver: RunDriver, part: LanePart | GateGroup): Promise<RunStopReason | undefined> {
@@ -55,16 +55,16 @@ export function runPart(driver: RunDriver, part: LanePart | GateGroup): Promise<
  * or an unwritable journal.
  */
 async function runDuring(driver: RunDriver, block: DuringBlock): Promise<RunStopReason | undefined> {
-  let stop: RunStopReason | undefined
+  let stopReason: RunStopReason | undefined
   try {
-    stop = (await runPartsInOrder(driver, [block.open])) ?? (await runPartsInOrder(driver, block.parts))
+    stopReason = (await runPartsInOrder(driver, [block.open])) ?? (await runPartsInOrder(driver, block.parts))
   } catch (error) {
     await runPendingDuringCleanup(driver, block)
     throw error
   }
-  if (!stop) return runAndRecordClose(driver, block, 'in its turn')
+  if (!stopReason) return runAndRecordClose(driver, block, 'in its turn')
   const leftDown = await runPendingDuringCleanup(driver, block)
-  return leftDown ? { ...leftDown, reason: `${leftDown.reason}. Before that: ${stop.reason}` } : stop
+  return leftDown ? { ...leftDown, reason: `${leftDown.reason}. Before that: ${stopReason.reason}` } : stopReason
 }
 
 /**
@@ -81,15 +81,15 @@ export async function runPendingDuringCleanup(
 
 async function runAndRecordClose(
   driver: RunDriver,
-  block: DuringBlock,
-  occasion: 'in its turn' | 'before its turn',
+  duringBlock: DuringBlock,
+  closeTiming: 'in its turn' | 'before its turn',
 ): Promise<RunStopReason | undefined> {
-  const { id: part, title } = block.close
+  const { id: part, title } = duringBlock.close
   if (getPartOrThrow(driver.state.steps, part).is !== 'started')
     await driver.tryToRecord({ event: 'step-started', part })
   let evidence: string
   try {
-    evidence = await performClose(driver, block)
+    evidence = await performClose(driver, duringBlock)
   } catch (error) {
     const reason = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
     if (!(await driver.tryToRecord({ event: 'step-failed', part, error: errorMessage(error) })))
@@ -97,9 +97,9 @@ async function runAndRecordClose(
     return { part, why: 'step', reason }
   }
   const isRecorded = await driver.tryToRecord(
-    occasion === 'in its turn'
+    closeTiming === 'in its turn'
       ? { event: 'step-finished', part, found: 'absent', evidence }
-      : { event: 'brought-back', part: block.id, evidence },
+      : { event: 'brought-back', part: duringBlock.id, evidence },
   )
   if (!isRecorded)
     driver.emit({

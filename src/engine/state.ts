@@ -137,55 +137,55 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   const gates = new Map(initialState.gates)
   const blocks = new Map(initialState.blocks)
   const rollings = new Map<PartId, MutableRolling>()
-  for (const [id, rolling] of initialState.rollings)
-    rollings.set(id, { ...rolling, lanes: new Map(rolling.lanes), choices: [...rolling.choices] })
+  for (const [rollingId, rollingState] of initialState.rollings)
+    rollings.set(rollingId, { ...rollingState, lanes: new Map(rollingState.lanes), choices: [...rollingState.choices] })
   const held = new Map(initialState.held)
   const dropped = new Map(initialState.dropped)
   const inMaintenance = new Set(initialState.inMaintenance)
   const drivers = [...initialState.drivers]
-  let status = initialState.status
+  let runStatus = initialState.status
 
   const duringByPartId = new Map<PartId, DuringBlock>()
-  const lanesOf = new Map<PartId, ReadonlyMap<NodeName, Lane>>()
+  const lanesByRollingId = new Map<PartId, ReadonlyMap<NodeName, Lane>>()
   visitPlan(plan, {
-    during: block => {
-      for (const id of [block.id, block.open.id, block.close.id]) duringByPartId.set(id, block)
+    during: duringBlock => {
+      for (const id of [duringBlock.id, duringBlock.open.id, duringBlock.close.id]) duringByPartId.set(id, duringBlock)
     },
-    rolling: ({ id, lanes }) => lanesOf.set(id, new Map(lanes.map(lane => [lane.node, lane]))),
+    rolling: ({ id, lanes }) => lanesByRollingId.set(id, new Map(lanes.map(lane => [lane.node, lane]))),
   })
 
-  function isSkipped(rolling: PartId, node: NodeName): boolean {
+  function isSkipped(rollingId: PartId, node: NodeName): boolean {
     const stepStates: StepState[] = []
-    visitParts(lanesOf.get(rolling)?.get(node)?.parts ?? [], {
+    visitParts(lanesByRollingId.get(rollingId)?.get(node)?.parts ?? [], {
       step: ({ id, isHook }) => isHook ?? stepStates.push(getPartOrThrow(steps, id)),
     })
     return stepStates.length > 0 && stepStates.every(step => step.is === 'finished' && step.found === 'in-place')
   }
 
-  const attemptOf = (part: PartId): number => getPartOrThrow(steps, part).attempt
+  const getAttempt = (stepId: PartId): number => getPartOrThrow(steps, stepId).attempt
 
-  function stepBegan(part: PartId): void {
-    const { attempt, repairs } = getPartOrThrow(steps, part)
-    steps.set(part, { is: 'started', attempt, ...(repairs && { repairs }) })
-    const block = duringByPartId.get(part)
-    if (block?.open.id === part) blocks.set(block.id, 'open')
+  function stepBegan(stepId: PartId): void {
+    const { attempt, repairs } = getPartOrThrow(steps, stepId)
+    steps.set(stepId, { is: 'started', attempt, ...(repairs && { repairs }) })
+    const duringBlock = duringByPartId.get(stepId)
+    if (duringBlock?.open.id === stepId) blocks.set(duringBlock.id, 'open')
   }
 
-  function stepEnded(part: PartId, found: StepAbsentOrInPlace, evidence: string): void {
-    steps.set(part, { is: 'finished', found, evidence, attempt: attemptOf(part) })
-    const block = duringByPartId.get(part)
-    if (block) blocks.set(block.id, block.close.id === part ? 'finished' : 'open')
+  function stepEnded(stepId: PartId, found: StepAbsentOrInPlace, evidence: string): void {
+    steps.set(stepId, { is: 'finished', found, evidence, attempt: getAttempt(stepId) })
+    const duringBlock = duringByPartId.get(stepId)
+    if (duringBlock) blocks.set(duringBlock.id, duringBlock.close.id === stepId ? 'finished' : 'open')
   }
 
-  function broughtBack(part: PartId): void {
-    const block = getPartOrThrow(duringByPartId, part)
-    for (const { id } of [block.open, block.close]) steps.set(id, { is: 'not-started', attempt: attemptOf(id) + 1 })
+  function broughtBack(blockId: PartId): void {
+    const block = getPartOrThrow(duringByPartId, blockId)
+    for (const { id } of [block.open, block.close]) steps.set(id, { is: 'not-started', attempt: getAttempt(id) + 1 })
     blocks.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
   }
 
-  function nothingLeft(parts: DuringBlock['parts']): boolean {
-    const lastStepIndex = parts.findLastIndex(({ kind }) => kind === 'step')
-    return parts.every(({ kind, id }, index) =>
+  function nothingLeft(blockParts: DuringBlock['parts']): boolean {
+    const lastStepIndex = blockParts.findLastIndex(({ kind }) => kind === 'step')
+    return blockParts.every(({ kind, id }, index) =>
       kind === 'step'
         ? getPartOrThrow(steps, id).is === 'finished'
         : index < lastStepIndex || getPartOrThrow(gates, id).is === 'passed',
@@ -193,20 +193,20 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   }
 
   function doubted({ part, why, reason }: RunStopReason): void {
-    if (why === 'in-doubt') steps.set(part, { is: 'in-doubt', reason, attempt: attemptOf(part) })
+    if (why === 'in-doubt') steps.set(part, { is: 'in-doubt', reason, attempt: getAttempt(part) })
   }
 
-  function drop(node: NodeName, id: string): void {
-    dropped.set(node, id)
+  function drop(node: NodeName, nodeId: string): void {
+    dropped.set(node, nodeId)
     held.delete(node)
-    for (const rolling of rollings.values()) {
-      const lane = rolling.lanes.get(node)
-      if (!lane || lane.is === 'finished' || lane.is === 'dropped') continue
-      rolling.lanes.set(node, {
+    for (const rollingState of rollings.values()) {
+      const laneState = rollingState.lanes.get(node)
+      if (!laneState || laneState.is === 'finished' || laneState.is === 'dropped') continue
+      rollingState.lanes.set(node, {
         is: 'dropped',
         because: inMaintenance.has(node) ? 'it is in maintenance' : 'it is gone for good',
       })
-      rolling.dropped++
+      rollingState.dropped++
     }
   }
 
@@ -219,7 +219,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         break
       case 'run-resumed':
         drivers.push(event.by)
-        status = { is: 'running' }
+        runStatus = { is: 'running' }
         break
       case 'step-started':
         stepBegan(event.part)
@@ -231,7 +231,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         stepEnded(event.part, event.found, event.evidence)
         break
       case 'step-failed':
-        steps.set(event.part, { is: 'failed', error: event.error, attempt: attemptOf(event.part) + 1 })
+        steps.set(event.part, { is: 'failed', error: event.error, attempt: getAttempt(event.part) + 1 })
         break
       case 'brought-back':
         broughtBack(event.part)
@@ -249,10 +249,10 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         break
       }
       case 'lane-finished': {
-        const rolling = getPartOrThrow(rollings, event.rolling)
-        rolling.lanes.set(event.node, { is: 'finished', because: reasonOf(rolling, event.node) })
-        rolling.doneCount++
-        if (isSkipped(event.rolling, event.node)) rolling.skippedCount++
+        const rollingState = getPartOrThrow(rollings, event.rolling)
+        rollingState.lanes.set(event.node, { is: 'finished', because: reasonOf(rollingState, event.node) })
+        rollingState.doneCount++
+        if (isSkipped(event.rolling, event.node)) rollingState.skippedCount++
         break
       }
       case 'lane-stopped': {
@@ -287,23 +287,23 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
             is: 'resolved-not-done',
             by: event.by,
             reason: event.reason,
-            attempt: attemptOf(event.part) + 1,
+            attempt: getAttempt(event.part) + 1,
             ...(event.as === 'repair' && { repairs: true }),
           })
         break
       case 'run-paused':
-        status = { is: 'paused', stop: event.stop }
+        runStatus = { is: 'paused', stop: event.stop }
         doubted(event.stop)
         break
       case 'run-failed':
-        status = { is: 'failed', stop: event.stop }
+        runStatus = { is: 'failed', stop: event.stop }
         doubted(event.stop)
         break
       case 'run-finished':
-        status = { is: 'finished', ...(event.behind && { behind: event.behind }) }
+        runStatus = { is: 'finished', ...(event.behind && { behind: event.behind }) }
         break
       case 'run-abandoned':
-        status = { is: 'abandoned', by: event.by, reason: event.reason }
+        runStatus = { is: 'abandoned', by: event.by, reason: event.reason }
         break
     }
   }
@@ -313,7 +313,7 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       run,
       plan,
       get status() {
-        return status
+        return runStatus
       },
       drivers,
       steps,
@@ -343,13 +343,13 @@ export function replayRunEvents(events: readonly RunEvent[]): RunState | undefin
   return tracker.state
 }
 
-function reasonOf(rolling: MutableRolling, node: NodeName): string {
-  const lane = getPartOrThrow(rolling.lanes, node)
-  return lane.is === 'waiting' ? '' : lane.because
+function reasonOf(rollingState: MutableRolling, node: NodeName): string {
+  const laneState = getPartOrThrow(rollingState.lanes, node)
+  return laneState.is === 'waiting' ? '' : laneState.because
 }
 
-export function getPartOrThrow<T>(parts: ReadonlyMap<PartId, T>, id: PartId): T {
-  const part = parts.get(id)
+export function getPartOrThrow<T>(partsById: ReadonlyMap<PartId, T>, id: PartId): T {
+  const part = partsById.get(id)
   if (part === undefined) throw new OperationError(`${id} is not in the plan of this run`)
   return part
 }

@@ -46,8 +46,8 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   if (typeof probeResult.result === 'object' && is !== 'resolved-not-done')
     return toInDoubtStop(part, probeResult.result.unclear, probeResult.result)
 
-  const refusal = probeResult.result === 'under-way' ? undefined : await driver.admit?.(part)
-  if (refusal) return refusal
+  const admissionStop = probeResult.result === 'under-way' ? undefined : await driver.admit?.(part)
+  if (admissionStop) return admissionStop
 
   if (started.length > 0) await driver.record(...started)
   try {
@@ -67,8 +67,8 @@ export async function probeWhetherStepIsDone(
 ): Promise<{ result: StepProbeResult } | { error: unknown } | undefined> {
   try {
     const looking = getHandler(driver, action).probe(action, driver.ports.ctx, createStepContext(driver, id, signal))
-    const result = await awaitUnlessAborted(looking, signal)
-    return result && { result: result.value }
+    const probeAnswer = await awaitUnlessAborted(looking, signal)
+    return probeAnswer && { result: probeAnswer.value }
   } catch (error) {
     return { error }
   }
@@ -114,12 +114,12 @@ async function awaitUntilDetached<T>(
 ): Promise<{ value: T } | undefined> {
   const result = await awaitUnlessAborted(pendingAction, detachSignal)
   if (result) return result
-  const graceTimeout = new AbortController()
-  sleepUnlessAborted(ports.clock, abortTimeoutMs, graceTimeout.signal).then(() => graceTimeout.abort())
+  const graceController = new AbortController()
+  sleepUnlessAborted(ports.clock, abortTimeoutMs, graceController.signal).then(() => graceController.abort())
   try {
-    return await awaitUnlessAborted(pendingAction, graceTimeout.signal)
+    return await awaitUnlessAborted(pendingAction, graceController.signal)
   } finally {
-    graceTimeout.abort()
+    graceController.abort()
   }
 }
 
@@ -127,8 +127,8 @@ function getHandler<A extends ActionData>(
   { ports }: { readonly ports: EnginePorts<A> },
   action: A,
 ): EngineActionHandler<A, unknown> {
-  const kind: A['do'] = action.do
-  return ports.performers[kind]
+  const actionType: A['do'] = action.do
+  return ports.performers[actionType]
 }
 
 function toInDoubtStop(

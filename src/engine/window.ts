@@ -12,8 +12,8 @@ export const hasLaneBegun = ({ steps }: RunState, { parts }: Lane): boolean =>
 export function findWindowStop({ ports }: RunDriver, { id: part, order }: RollingPart): RunStopReason | undefined {
   const { until } = ports.identity
   if (until === undefined || order === 'any') return undefined
-  const seconds = ports.estimateLaneSeconds?.(part) ?? 0
-  if (ports.clock.now().getTime() + seconds * 1000 <= Date.parse(until)) return undefined
-  const reason = `the next node takes ${formatApproximateDuration(seconds)}, and would not be done by ${until.slice(0, 16).replace('T', ' ')} UTC`
+  const laneSeconds = ports.estimateLaneSeconds?.(part) ?? 0
+  if (ports.clock.now().getTime() + laneSeconds * 1000 <= Date.parse(until)) return undefined
+  const reason = `the next node takes ${formatApproximateDuration(laneSeconds)}, and would not be done by ${until.slice(0, 16).replace('T', ' ')} UTC`
   return { part, why: 'window', reason }
 }

@@ -42,33 +42,33 @@ const kinds = {
  * Parses a five-field cron expression.
  * @throws InvalidCronExpressionError naming the field and what it may be
  */
-export function parseCron(given: string): CronExpression {
-  const text = given
+export function parseCron(rawText: string): CronExpression {
+  const text = rawText
     .trim()
     .replace(/[ \t]+/g, ' ')
     .replace(/(?<=^| )\*\/1(?= |$)/g, '*')
-  const [minute, hour, day, month, weekday, ...extraFields] = text.split(' ')
-  if (minute?.startsWith('@'))
-    throw new InvalidCronExpressionError(`${minute} is not understood by every cron daemon: write the five fields`)
-  if (!minute || !hour || !day || !month || !weekday || extraFields.length > 0)
+  const [minuteText, hourText, dayText, monthText, weekdayText, ...extraFields] = text.split(' ')
+  if (minuteText?.startsWith('@'))
+    throw new InvalidCronExpressionError(`${minuteText} is not understood by every cron daemon: write the five fields`)
+  if (!minuteText || !hourText || !dayText || !monthText || !weekdayText || extraFields.length > 0)
     throw new InvalidCronExpressionError(
       `'${text}' is not five fields: minute, hour, day of the month, month, day of the week`,
     )
-  const days = field(day, kinds.days)
-  const read = field(weekday, kinds.weekdays)
+  const days = field(dayText, kinds.days)
+  const read = field(weekdayText, kinds.weekdays)
   // Reject a step in one day field if the other is restricted: Vixie cron takes a field that begins with * for
   // unrestricted; cronie and systemd do not.
-  if ((startsWide(day) && !days.every && !read.every) || (startsWide(weekday) && !read.every && !days.every))
+  if ((startsWide(dayText) && !days.every && !read.every) || (startsWide(weekdayText) && !read.every && !days.every))
     throw new InvalidCronExpressionError(
-      `'${day}' with '${weekday}': cron daemons do not agree on a step beside another day; list the days instead`,
+      `'${dayText}' with '${weekdayText}': cron daemons do not agree on a step beside another day; list the days instead`,
     )
-  const values = [...new Set(read.values.map(value => value % 7))].toSorted((a, b) => a - b)
+  const values = [...new Set(read.values.map(dayNumber => dayNumber % 7))].toSorted((a, b) => a - b)
   const expression = {
     text,
-    minutes: field(minute, kinds.minutes),
-    hours: field(hour, kinds.hours),
+    minutes: field(minuteText, kinds.minutes),
+    hours: field(hourText, kinds.hours),
     days,
-    months: field(month, kinds.months),
+    months: field(monthText, kinds.months),
     weekdays: { every: read.every, values },
   }
   if (getNextCronRuns(expression, 1, new Date()).length === 0)
@@ -77,44 +77,44 @@ export function parseCron(given: string): CronExpression {
 }
 
 /** Returns the next run times, in this machine's time zone. */
-export const getNextCronRuns = ({ text }: { readonly text: string }, count: number, after: Date): readonly Date[] =>
-  new Cron(text, { mode: '5-part', paused: true }).nextRuns(count, after)
+export const getNextCronRuns = ({ text }: { readonly text: string }, count: number, afterDate: Date): readonly Date[] =>
+  new Cron(text, { mode: '5-part', paused: true }).nextRuns(count, afterDate)
 
 /** Returns the previous run times, newest first. */
 export const getPreviousCronRuns = (
   { text }: { readonly text: string },
   count: number,
-  before: Date,
-): readonly Date[] => new Cron(text, { mode: '5-part', paused: true }).previousRuns(count, before)
+  beforeDate: Date,
+): readonly Date[] => new Cron(text, { mode: '5-part', paused: true }).previousRuns(count, beforeDate)
 
-const startsWide = (text: string): boolean => text.startsWith('*/')
+const startsWide = (fieldText: string): boolean => fieldText.startsWith('*/')
 
-function field(text: string, kind: Kind): CronField {
-  const values = text.split(',').flatMap(part => valuesOf(part, text, kind))
-  const rangeSize = kind.names === weekdays ? 7 : kind.to - kind.from + 1
+function field(text: string, fieldSpec: Kind): CronField {
+  const values = text.split(',').flatMap(listItem => valuesOf(listItem, text, fieldSpec))
+  const rangeSize = fieldSpec.names === weekdays ? 7 : fieldSpec.to - fieldSpec.from + 1
   const uniqueValues = [...new Set(values)].toSorted((a, b) => a - b)
   return { every: text === '*' || (text.startsWith('*') && uniqueValues.length >= rangeSize), values: uniqueValues }
 }
 
-function valuesOf(part: string, text: string, kind: Kind): readonly number[] {
-  const refuse = (reason: string) => new InvalidCronExpressionError(`${kind.name} '${text}': ${reason}`)
-  const nameIndex = kind.names.indexOf(part.toLowerCase())
+function valuesOf(listItem: string, fieldText: string, fieldSpec: Kind): readonly number[] {
+  const fieldError = (reason: string) => new InvalidCronExpressionError(`${fieldSpec.name} '${fieldText}': ${reason}`)
+  const nameIndex = fieldSpec.names.indexOf(listItem.toLowerCase())
   if (nameIndex >= 0) {
     // crontab(5): "Ranges or lists of names are not allowed."
-    if (text !== part) throw refuse('not every cron takes names in lists: write numbers')
-    return [nameIndex + kind.from]
+    if (fieldText !== listItem) throw fieldError('not every cron takes names in lists: write numbers')
+    return [nameIndex + fieldSpec.from]
   }
-  const [, star, first, last, step] = /^(?:(\*)|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/.exec(part) ?? []
-  if (star === undefined && first === undefined)
-    throw refuse(`may be *, numbers from ${kind.from} to ${kind.to}, ranges, steps and lists of them`)
-  if (step !== undefined && star === undefined && last === undefined)
-    throw refuse(`a step needs a range: ${first}-${kind.to}/${step}`)
-  const from = first === undefined ? kind.from : Number(first)
-  const to = first === undefined ? kind.to - (kind.names === weekdays ? 1 : 0) : Number(last ?? first)
-  const stepSize = Number(step ?? 1)
-  if (from < kind.from || to > kind.to) throw refuse(`goes from ${kind.from} to ${kind.to}`)
-  if (from > to) throw refuse(`${part} runs backwards`)
-  if (stepSize === 0) throw refuse('a step of 0 never moves')
-  if (stepSize > kind.to) throw refuse(`a step of ${stepSize} leaves the field`)
+  const [, star, startText, last, stepText] = /^(?:(\*)|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/.exec(listItem) ?? []
+  if (star === undefined && startText === undefined)
+    throw fieldError(`may be *, numbers from ${fieldSpec.from} to ${fieldSpec.to}, ranges, steps and lists of them`)
+  if (stepText !== undefined && star === undefined && last === undefined)
+    throw fieldError(`a step needs a range: ${startText}-${fieldSpec.to}/${stepText}`)
+  const from = startText === undefined ? fieldSpec.from : Number(startText)
+  const to = startText === undefined ? fieldSpec.to - (fieldSpec.names === weekdays ? 1 : 0) : Number(last ?? startText)
+  const stepSize = Number(stepText ?? 1)
+  if (from < fieldSpec.from || to > fieldSpec.to) throw fieldError(`goes from ${fieldSpec.from} to ${fieldSpec.to}`)
+  if (from > to) throw fieldError(`${listItem} runs backwards`)
+  if (stepSize === 0) throw fieldError('a step of 0 never moves')
+  if (stepSize > fieldSpec.to) throw fieldError(`a step of ${stepSize} leaves the field`)
   return Array.from({ length: Math.floor((to - from) / stepSize) + 1 }, (_, index) => from + index * stepSize)
 }

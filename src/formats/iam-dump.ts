@@ -18,9 +18,9 @@ export function summarizeIamDump(sql: string): IamDumpSummary {
   let currentInsert: { readonly table: string; columns?: readonly string[] } | undefined
   for (const { prefix, values, startsStatement } of readParenthesizedLists(sql)) {
     if (startsStatement) {
-      const [, verb, table] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(prefix) ?? []
+      const [, statementType, table] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(prefix) ?? []
       if (table && !tables.has(table)) tables.set(table, 0n)
-      currentInsert = table && verb === 'INSERT INTO' ? { table } : undefined
+      currentInsert = table && statementType === 'INSERT INTO' ? { table } : undefined
     }
     if (!currentInsert) continue
     if (!currentInsert.columns) {
@@ -28,11 +28,11 @@ export function summarizeIamDump(sql: string): IamDumpSummary {
       continue
     }
     const { table, columns } = currentInsert
-    const cell = (column: string) => values[columns.indexOf(column)] ?? ''
-    const digest = sha256(JSON.stringify(values))
-    tables.set(table, (tables.get(table) ?? 0n) + BigInt(`0x${digest}`))
-    if (table === 'users') users.set(unquote(cell('uid')), digest)
-    if (table === 'configs' && unquote(cell('key')) === 'privkey') signingKey = sha256(cell('value'))
+    const getCell = (column: string) => values[columns.indexOf(column)] ?? ''
+    const rowDigest = sha256(JSON.stringify(values))
+    tables.set(table, (tables.get(table) ?? 0n) + BigInt(`0x${rowDigest}`))
+    if (table === 'users') users.set(unquote(getCell('uid')), rowDigest)
+    if (table === 'configs' && unquote(getCell('key')) === 'privkey') signingKey = sha256(getCell('value'))
   }
   return { users, tables, signingKey }
 }
@@ -51,20 +51,20 @@ interface ParenthesizedList {
 
 /** Yields each outermost list in parentheses, split at its commas. */
 function* readParenthesizedLists(sql: string): Generator<ParenthesizedList> {
-  let [depth, start, startsStatement, prefix] = [0, 0, true, '']
+  let [depth, textStart, startsStatement, prefix] = [0, 0, true, '']
   let values: string[] = []
   for (const offset of findPunctuation(sql)) {
-    const mark = sql[offset]
-    if (mark === '(' ? depth++ > 0 : depth > 1) {
-      if (mark === ')') depth--
+    const punctuation = sql[offset]
+    if (punctuation === '(' ? depth++ > 0 : depth > 1) {
+      if (punctuation === ')') depth--
       continue
     }
-    const text = sql.slice(start, offset).trim()
-    start = offset + 1
-    if (mark === '(') [prefix, values] = [text.slice(text.lastIndexOf('\n') + 1), []]
-    else if (depth === 0) startsStatement ||= mark === ';'
-    else values.push(text)
-    if (mark !== ')' || depth === 0) continue
+    const precedingText = sql.slice(textStart, offset).trim()
+    textStart = offset + 1
+    if (punctuation === '(') [prefix, values] = [precedingText.slice(precedingText.lastIndexOf('\n') + 1), []]
+    else if (depth === 0) startsStatement ||= punctuation === ';'
+    else values.push(precedingText)
+    if (punctuation !== ')' || depth === 0) continue
     yield { startsStatement, prefix, values }
     ;[depth, startsStatement] = [0, false]
   }

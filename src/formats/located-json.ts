@@ -72,9 +72,9 @@ class Scanner {
       if (char === ' ' || char === '\n' || char === '\t' || char === '\r') this.#offset++
       else if (char === undefined || !mayBeIgnored.test(char)) return char
       else {
-        const start = this.#offset
+        const ignoredStart = this.#offset
         if (!this.#skip(ignored)) return char
-        this.#leaveOut(start, this.#offset)
+        this.#leaveOut(ignoredStart, this.#offset)
       }
     }
   }
@@ -87,19 +87,19 @@ class Scanner {
     return true
   }
 
-  #leaveOut(from: number, to: number): void {
-    const keptText = this.#text.slice(this.#keptUpTo, from).trim()
+  #leaveOut(startOffset: number, endOffset: number): void {
+    const keptText = this.#text.slice(this.#keptUpTo, startOffset).trim()
     if (keptText !== '') this.#keptPieces.push(keptText)
-    this.#keptUpTo = to
+    this.#keptUpTo = endOffset
   }
 
-  #leaveOutLastComma(offset: number): void {
-    if (offset >= this.#keptUpTo) this.#leaveOut(offset, offset + 1)
+  #leaveOutLastComma(commaOffset: number): void {
+    if (commaOffset >= this.#keptUpTo) this.#leaveOut(commaOffset, commaOffset + 1)
     else this.#keptPieces.push(this.#keptPieces.pop()?.slice(0, -1) ?? '')
   }
 
-  #fail(message: string, offset = this.#offset): never {
-    throw new NotJson(offset, message)
+  #fail(message: string, errorOffset = this.#offset): never {
+    throw new NotJson(errorOffset, message)
   }
 
   #expected(expectedText: string): never {
@@ -112,30 +112,30 @@ class Scanner {
 
   #scanValue(depth: number, nameStart: number): void {
     const firstChar = this.#next()
-    const number = this.#values++
-    if (number === maxValues) this.#fail(`it has more than ${maxValues / 1e6} million values; split it`)
+    const valueIndex = this.#values++
+    if (valueIndex === maxValues) this.#fail(`it has more than ${maxValues / 1e6} million values; split it`)
     const { starts, ends, nameStarts, nexts } = this.positions
-    starts[number] = this.#offset
-    nameStarts[number] = nameStart
+    starts[valueIndex] = this.#offset
+    nameStarts[valueIndex] = nameStart
     if (firstChar === '"') this.#scanText()
     else if (firstChar === '{' || firstChar === '[') this.#scanCollection(firstChar === '{' ? '}' : ']', depth)
     else if (!this.#skip(literal)) this.#expected('a value')
-    ends[number] = this.#offset
-    nexts[number] = this.#values
+    ends[valueIndex] = this.#offset
+    nexts[valueIndex] = this.#values
   }
 
   /** Returns the text's value if it has escapes. Otherwise that is what stands between the quotes. */
   #scanText(): string | undefined {
     if (this.#skip(plainText)) return undefined
-    const start = this.#offset
-    const end = closingQuote(this.#text, start)
-    const rawText = this.#text.slice(start, end + 1)
-    if (end < 0 || rawText.includes('\n')) this.#fail('a closing quote is missing')
-    this.#offset = end + 1
+    const openingQuoteOffset = this.#offset
+    const closingQuoteOffset = closingQuote(this.#text, openingQuoteOffset)
+    const quotedText = this.#text.slice(openingQuoteOffset, closingQuoteOffset + 1)
+    if (closingQuoteOffset < 0 || quotedText.includes('\n')) this.#fail('a closing quote is missing')
+    this.#offset = closingQuoteOffset + 1
     try {
-      return JSON.parse(rawText)
+      return JSON.parse(quotedText)
     } catch {
-      return this.#fail('a text has a control character or a wrong escape', start)
+      return this.#fail('a text has a control character or a wrong escape', openingQuoteOffset)
     }
   }
 
@@ -144,28 +144,28 @@ class Scanner {
     if (depth === maxNestingDepth) this.#fail(`there are more than ${maxNestingDepth} levels of brackets`)
     if (++this.#collections > maxCollections)
       this.#fail(`it has more than ${maxCollections / 1e6} million objects and lists; split it`)
-    const names = end === '}' ? new Set<string>() : undefined
-    let comma: number | undefined
+    const seenNames = end === '}' ? new Set<string>() : undefined
+    let commaOffset: number | undefined
     this.#offset++
     while (this.#next() !== end) {
-      this.#scanValue(depth + 1, names ? this.#scanName(names) : 0)
-      comma = this.#next() === ',' ? this.#offset++ : undefined
-      if (comma === undefined && this.#text[this.#offset] !== end) this.#expected(`a comma or ${end}`)
+      this.#scanValue(depth + 1, seenNames ? this.#scanName(seenNames) : 0)
+      commaOffset = this.#next() === ',' ? this.#offset++ : undefined
+      if (commaOffset === undefined && this.#text[this.#offset] !== end) this.#expected(`a comma or ${end}`)
     }
-    if (comma !== undefined) this.#leaveOutLastComma(comma)
+    if (commaOffset !== undefined) this.#leaveOutLastComma(commaOffset)
     this.#offset++
   }
 
   /** Scans a name and its colon, and returns where it begins. */
   #scanName(seenNames: Set<string>): number {
-    const start = this.#offset
-    if (this.#text[start] !== '"') this.#expected('a name in quotes')
-    const name = this.#scanText() ?? this.#text.slice(start + 1, this.#offset - 1)
-    if (seenNames.has(name)) this.#fail(`${JSON.stringify(name)} is there twice`)
-    seenNames.add(name)
+    const nameStart = this.#offset
+    if (this.#text[nameStart] !== '"') this.#expected('a name in quotes')
+    const propertyName = this.#scanText() ?? this.#text.slice(nameStart + 1, this.#offset - 1)
+    if (seenNames.has(propertyName)) this.#fail(`${JSON.stringify(propertyName)} is there twice`)
+    seenNames.add(propertyName)
     if (this.#next() !== ':') this.#expected('a colon')
     this.#offset++
-    return start
+    return nameStart
   }
 }
 
@@ -178,11 +178,11 @@ const ignored = /[\s\uFEFF]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/|#[^\n]*/y
 const word = /[^\s,:[\]{}"]+|[\s\S]?/y
 
 /** Returns the index of the closing quote, or -1 if there is none. */
-function closingQuote(text: string, start: number): number {
-  for (let offset = text.indexOf('"', start + 1); offset >= 0; offset = text.indexOf('"', offset + 1)) {
-    let escapes = 0
-    while (text[offset - escapes - 1] === '\\') escapes++
-    if (escapes % 2 === 0) return offset
+function closingQuote(text: string, openingOffset: number): number {
+  for (let offset = text.indexOf('"', openingOffset + 1); offset >= 0; offset = text.indexOf('"', offset + 1)) {
+    let backslashCount = 0
+    while (text[offset - backslashCount - 1] === '\\') backslashCount++
+    if (backslashCount % 2 === 0) return offset
   }
   return -1
 }
@@ -206,56 +206,56 @@ function locate(
   value: unknown,
   { starts, ends, nameStarts, nexts }: Positions,
 ): DocumentWithSourcePositions {
-  const getNameRange = (number: number): readonly [number, number] | undefined => {
-    const nameStart = nameStarts[number]
+  const getNameRange = (valueIndex: number): readonly [number, number] | undefined => {
+    const nameStart = nameStarts[valueIndex]
     return nameStart ? [nameStart, closingQuote(text, nameStart) + 1] : undefined
   }
-  const listMembers = (parent: number): readonly number[] => {
-    const members: number[] = []
-    for (let member = parent + 1; member < (nexts[parent] ?? 0); member = nexts[member] ?? Infinity)
-      members.push(member)
-    return members
+  const listMembers = (parentIndex: number): readonly number[] => {
+    const memberIndexes: number[] = []
+    for (let member = parentIndex + 1; member < (nexts[parentIndex] ?? 0); member = nexts[member] ?? Infinity)
+      memberIndexes.push(member)
+    return memberIndexes
   }
   /** Returns a function that finds the number of a member by its name or index. */
-  const indexMembers = (parent: number): ((key: PropertyKey) => number | undefined) => {
-    const members = listMembers(parent)
-    if (!nameStarts[parent + 1]) return key => (typeof key === 'number' ? members[key] : undefined)
+  const buildMemberLookup = (parentIndex: number): ((key: PropertyKey) => number | undefined) => {
+    const members = listMembers(parentIndex)
+    if (!nameStarts[parentIndex + 1]) return key => (typeof key === 'number' ? members[key] : undefined)
     const memberByName = new Map<string, number>()
     for (const member of members) memberByName.set(JSON.parse(text.slice(...(getNameRange(member) ?? []))), member)
     return key => memberByName.get(String(key))
   }
   // Findings come from all over the file, so keep the index of each collection that is slow to make one for.
-  const indexByParent = new Map<number, ReturnType<typeof indexMembers>>()
+  const lookupByParent = new Map<number, ReturnType<typeof buildMemberLookup>>()
   const findMember = (parent: number, key: PropertyKey): number | undefined => {
-    const index = indexByParent.get(parent) ?? indexMembers(parent)
-    if ((ends[parent] ?? 0) - (starts[parent] ?? 0) > maxCharsWithoutIndex) indexByParent.set(parent, index)
-    return index(key)
+    const lookUpMember = lookupByParent.get(parent) ?? buildMemberLookup(parent)
+    if ((ends[parent] ?? 0) - (starts[parent] ?? 0) > maxCharsWithoutIndex) lookupByParent.set(parent, lookUpMember)
+    return lookUpMember(key)
   }
   /** Returns the numbers of the root and of each path segment, stopping at the first that does not exist. */
-  const findValuesOn = (path: ValuePath): readonly number[] => {
-    const valueNumbers = [0]
+  const findIndexesOnPath = (path: ValuePath): readonly number[] => {
+    const valueIndexes = [0]
     for (const key of path) {
-      const member = findMember(valueNumbers.at(-1) ?? 0, key)
-      if (member === undefined) break
-      valueNumbers.push(member)
+      const memberIndex = findMember(valueIndexes.at(-1) ?? 0, key)
+      if (memberIndex === undefined) break
+      valueIndexes.push(memberIndex)
     }
-    return valueNumbers
+    return valueIndexes
   }
-  let lineAt: ((offset: number) => number) | undefined
+  let getLineAt: ((offset: number) => number) | undefined
   return {
     value,
     lineOf(path) {
-      const nearestValue = findValuesOn(path).at(-1) ?? 0
-      lineAt ??= lineCounter(text)
-      return lineAt(nameStarts[nearestValue] || (starts[nearestValue] ?? 0))
+      const nearestIndex = findIndexesOnPath(path).at(-1) ?? 0
+      getLineAt ??= lineCounter(text)
+      return getLineAt(nameStarts[nearestIndex] || (starts[nearestIndex] ?? 0))
     },
     rangeOf(path) {
-      const number = findValuesOn(path)[path.length]
-      return number === undefined ? undefined : [starts[number] ?? 0, ends[number] ?? 0]
+      const valueIndex = findIndexesOnPath(path)[path.length]
+      return valueIndex === undefined ? undefined : [starts[valueIndex] ?? 0, ends[valueIndex] ?? 0]
     },
     nameRangeOf(path) {
-      const number = findValuesOn(path)[path.length]
-      return number === undefined ? undefined : getNameRange(number)
+      const valueIndex = findIndexesOnPath(path)[path.length]
+      return valueIndex === undefined ? undefined : getNameRange(valueIndex)
     },
   }
 }

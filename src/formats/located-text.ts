@@ -35,9 +35,9 @@ const options = { prettyErrors: false, uniqueKeys: false }
 export const parseYamlWithLocations = (text: string): ParsedDocument =>
   withLines(text, lineCounter => {
     const document = parseDocument(text, { ...options, lineCounter })
-    const mistakes = mistakesIn(document, lineCounter)
-    return mistakes.length > 0
-      ? { mistakes: withUnicodeSpaceErrors(text, mistakes) }
+    const parseProblems = mistakesIn(document, lineCounter)
+    return parseProblems.length > 0
+      ? { mistakes: withUnicodeSpaceErrors(text, parseProblems) }
       : locate(document, document.toJS(), lineCounter)
   })
 
@@ -45,31 +45,31 @@ export const parseYamlWithLocations = (text: string): ParsedDocument =>
 export const parseYamlDocumentsWithLocations = (text: string): ParsedDocument =>
   withLines(text, lineCounter => {
     const documents: readonly Document[] = parseAllDocuments(text, { ...options, lineCounter, merge: true })
-    const mistakes = documents.flatMap(document => mistakesIn(document, lineCounter))
-    if (mistakes.length > 0) return { mistakes: withUnicodeSpaceErrors(text, mistakes) }
-    const contents = documents.map(document => document.contents)
-    checkYamlExpansionLimits(contents)
+    const parseProblems = documents.flatMap(document => mistakesIn(document, lineCounter))
+    if (parseProblems.length > 0) return { mistakes: withUnicodeSpaceErrors(text, parseProblems) }
+    const rootNodes = documents.map(document => document.contents)
+    checkYamlExpansionLimits(rootNodes)
     const lines = new Set(documents.flatMap(misreadSpaces).map(offset => lineCounter.linePos(offset).line))
     const spaceErrors =
       lines.size > 0 ? withUnicodeSpaceErrors<ParseProblem>(text, []).filter(({ line }) => lines.has(line)) : []
     if (spaceErrors.length > 0) return { mistakes: spaceErrors }
-    const values = documents.map(document => document.toJS({ maxAliasCount: -1 }))
+    const documentValues = documents.map(document => document.toJS({ maxAliasCount: -1 }))
     const [firstDocument] = documents
     return firstDocument && documents.length === 1
-      ? locate(firstDocument, values[0], lineCounter)
-      : locate(new Document(contents), firstDocument ? values : null, lineCounter)
+      ? locate(firstDocument, documentValues[0], lineCounter)
+      : locate(new Document(rootNodes), firstDocument ? documentValues : null, lineCounter)
   })
 
-function withLines(text: string, parse: (lines: LineCounter) => ParsedDocument): ParsedDocument {
+function withLines(text: string, parse: (lineCounter: LineCounter) => ParsedDocument): ParsedDocument {
   // The parser would take it for one line, and a file that begins with a comment for empty.
   if (!text.includes('\n') && /\r./.test(text))
     return { mistakes: [{ line: 1, says: 'its lines end in CR alone; save it with Unix or Windows line ends' }] }
-  const lines = new LineCounter()
+  const lineCounter = new LineCounter()
   try {
-    return parse(lines)
+    return parse(lineCounter)
   } catch (error) {
     if (error instanceof InvalidYamlError)
-      return { mistakes: [{ line: lines.linePos(error.at).line, says: error.message }] }
+      return { mistakes: [{ line: lineCounter.linePos(error.at).line, says: error.message }] }
     if (error instanceof RangeError) return { mistakes: [{ line: 1, says: nestedTooDeeplyMessage }] }
     if (!(error instanceof ReferenceError)) throw error
     // With aliases of aliases, a few lines can expand to billions of values.
@@ -95,39 +95,39 @@ const ownWords: Readonly<Record<string, string>> = {
   RESOURCE_EXHAUSTION: nestedTooDeeplyMessage,
 }
 
-function mistakesIn(document: Document, lines: LineCounter): readonly ParseProblem[] {
+function mistakesIn(document: Document, lineCounter: LineCounter): readonly ParseProblem[] {
   // After a tab, the parser reports spurious errors, so show only the tabs.
   const tabErrors = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
   return [
     ...(tabErrors.length > 0 ? tabErrors : document.errors).map(({ pos, code, message }) => ({
-      line: lines.linePos(pos[0]).line,
+      line: lineCounter.linePos(pos[0]).line,
       says: ownWords[code] ?? message,
     })),
     ...keysGivenTwice(document).map(({ offset, name }) => ({
-      line: lines.linePos(offset).line,
+      line: lineCounter.linePos(offset).line,
       says: `${JSON.stringify(name)} is there twice`,
     })),
   ]
 }
 
-function locate(document: Document, value: unknown, lines: LineCounter): DocumentWithSourcePositions {
-  const nodeAt = (path: ValuePath): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
-  const keyAt = (path: ValuePath): unknown => {
-    const parent = path.length === 0 ? undefined : nodeAt(path.slice(0, -1))
+function locate(document: Document, value: unknown, lineCounter: LineCounter): DocumentWithSourcePositions {
+  const getNodeAt = (path: ValuePath): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
+  const getKeyNodeAt = (path: ValuePath): unknown => {
+    const parent = path.length === 0 ? undefined : getNodeAt(path.slice(0, -1))
     return isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))?.key : undefined
   }
   return {
     value,
     lineOf(path) {
-      for (let length = path.length; length >= 0; length--) {
-        const part = path.slice(0, length)
-        const range = rangeOfNode(keyAt(part) ?? nodeAt(part))
-        if (range) return lines.linePos(range[0]).line
+      for (let prefixLength = path.length; prefixLength >= 0; prefixLength--) {
+        const pathPrefix = path.slice(0, prefixLength)
+        const range = rangeOfNode(getKeyNodeAt(pathPrefix) ?? getNodeAt(pathPrefix))
+        if (range) return lineCounter.linePos(range[0]).line
       }
       return 1
     },
-    rangeOf: path => rangeOfNode(nodeAt(path)),
-    nameRangeOf: path => rangeOfNode(keyAt(path)),
+    rangeOf: path => rangeOfNode(getNodeAt(path)),
+    nameRangeOf: path => rangeOfNode(getKeyNodeAt(path)),
   }
 }
 
@@ -141,8 +141,8 @@ function keysGivenTwice(document: Document): readonly { offset: number; name: un
       const seenNames = new Set<unknown>()
       for (const { key } of items) {
         const name = isScalar(key) ? key.value : key
-        const range = rangeOfNode(key)
-        if (seenNames.has(name) && range) duplicates.push({ offset: range[0], name })
+        const keyRange = rangeOfNode(key)
+        if (seenNames.has(name) && keyRange) duplicates.push({ offset: keyRange[0], name })
         seenNames.add(name)
       }
     },
@@ -158,9 +158,9 @@ const rangeOfNode = (node: unknown): Range | undefined =>
 /** Formats a path such as `container.docker.image`, `env["my.name"]` or `masters[0].address`. */
 export const formatValuePath = (path: ValuePath): string =>
   path
-    .map((key, index) => {
-      if (typeof key === 'number') return `[${key}]`
-      if (!/^[\w-]+$/.test(String(key))) return `[${JSON.stringify(key)}]`
-      return index === 0 ? String(key) : `.${String(key)}`
+    .map((segment, index) => {
+      if (typeof segment === 'number') return `[${segment}]`
+      if (!/^[\w-]+$/.test(String(segment))) return `[${JSON.stringify(segment)}]`
+      return index === 0 ? String(segment) : `.${String(segment)}`
     })
     .join('')

@@ -33,23 +33,23 @@ const ciphers = new Map([
 /** Java's limit. */
 const maxIterations = 5_000_000
 
-/** Returns the contents of the DER values that follow each other in `bytes`. */
-function splitValues(bytes: Buffer): readonly Buffer[] {
+/** Returns the contents of the DER values that follow each other in `derBytes`. */
+function splitValues(derBytes: Buffer): readonly Buffer[] {
   const values: Buffer[] = []
-  for (let offset = 0; offset < bytes.length; ) {
-    const lengthByte = bytes.readUInt8(offset + 1)
-    const lengthBytes = lengthByte < 0x80 ? 0 : lengthByte - 0x80
-    const start = offset + 2 + lengthBytes
-    offset = start + (lengthByte < 0x80 ? lengthByte : bytes.readUIntBE(offset + 2, lengthBytes))
-    if (offset > bytes.length) throw new Pkcs12Error('damaged')
-    values.push(bytes.subarray(start, offset))
+  for (let offset = 0; offset < derBytes.length; ) {
+    const lengthByte = derBytes.readUInt8(offset + 1)
+    const lengthByteCount = lengthByte < 0x80 ? 0 : lengthByte - 0x80
+    const contentStart = offset + 2 + lengthByteCount
+    offset = contentStart + (lengthByte < 0x80 ? lengthByte : derBytes.readUIntBE(offset + 2, lengthByteCount))
+    if (offset > derBytes.length) throw new Pkcs12Error('damaged')
+    values.push(derBytes.subarray(contentStart, offset))
   }
   return values
 }
 
 /** Descends into nested values, by the position of each. */
-const select = (bytes: Buffer, ...path: readonly number[]): Buffer =>
-  path.reduce((parent, index) => {
+const select = (bytes: Buffer, ...childIndexes: readonly number[]): Buffer =>
+  childIndexes.reduce((parent, index) => {
     const child = splitValues(parent)[index]
     if (!child) throw new Pkcs12Error('damaged')
     return child
@@ -61,12 +61,12 @@ const oidOf = (sequence: Buffer): string => select(sequence, 0).toString('hex')
  * Returns the certificates in PEM. The file's checksum is not verified, as in Java when no password is given.
  * @throws Pkcs12Error
  */
-export function readPkcs12Certificates(file: Buffer, password: string): readonly string[] {
+export function readPkcs12Certificates(fileBytes: Buffer, password: string): readonly string[] {
   try {
-    return splitValues(select(file, 0, 1, 1, 0, 0))
-      .flatMap(part => {
-        if (oidOf(part) === oids.data) return splitValues(select(part, 1, 0, 0))
-        return oidOf(part) === oids.encryptedData ? decryptBags(select(part, 1, 0, 1), password) : []
+    return splitValues(select(fileBytes, 0, 1, 1, 0, 0))
+      .flatMap(contentInfo => {
+        if (oidOf(contentInfo) === oids.data) return splitValues(select(contentInfo, 1, 0, 0))
+        return oidOf(contentInfo) === oids.encryptedData ? decryptBags(select(contentInfo, 1, 0, 1), password) : []
       })
       .filter(bag => oidOf(bag) === oids.certBag)
       .map(bag => new X509Certificate(select(bag, 1, 0, 1, 0)).toString())
@@ -76,20 +76,20 @@ export function readPkcs12Certificates(file: Buffer, password: string): readonly
 }
 
 /** Decrypts an EncryptedContentInfo with PBES2 (RFC 8018). Older files use RC2, which Node no longer has. */
-function decryptBags(info: Buffer, password: string): readonly Buffer[] {
-  if (oidOf(select(info, 1)) !== oids.pbes2) throw new Pkcs12Error('old-cipher')
-  const [derivation, encryption] = [select(info, 1, 1, 0), select(info, 1, 1, 1)]
-  const [, , ...optionalParams] = splitValues(select(derivation, 1))
-  const prf = optionalParams.find(({ length }) => length > 4)
-  const hash = prf ? hashes.get(oidOf(prf)) : 'sha1'
-  const cipher = ciphers.get(oidOf(encryption))
-  if (oidOf(derivation) !== oids.pbkdf2 || !hash || !cipher) throw new Pkcs12Error('old-cipher')
-  const count = select(derivation, 1, 1)
-  const iterations = count.readUIntBE(0, count.length)
+function decryptBags(encryptedInfo: Buffer, password: string): readonly Buffer[] {
+  if (oidOf(select(encryptedInfo, 1)) !== oids.pbes2) throw new Pkcs12Error('old-cipher')
+  const [keyDerivation, encryptionScheme] = [select(encryptedInfo, 1, 1, 0), select(encryptedInfo, 1, 1, 1)]
+  const [, , ...optionalParams] = splitValues(select(keyDerivation, 1))
+  const hashParameter = optionalParams.find(({ length }) => length > 4)
+  const hashName = hashParameter ? hashes.get(oidOf(hashParameter)) : 'sha1'
+  const cipherSpec = ciphers.get(oidOf(encryptionScheme))
+  if (oidOf(keyDerivation) !== oids.pbkdf2 || !hashName || !cipherSpec) throw new Pkcs12Error('old-cipher')
+  const iterationBytes = select(keyDerivation, 1, 1)
+  const iterations = iterationBytes.readUIntBE(0, iterationBytes.length)
   if (iterations > maxIterations) throw new Pkcs12Error('damaged')
-  const key = pbkdf2Sync(password, select(derivation, 1, 0), iterations, cipher.keyBytes, hash)
-  const decipher = createDecipheriv(cipher.name, key, select(encryption, 1))
-  const ciphertext = select(info, 2)
+  const derivedKey = pbkdf2Sync(password, select(keyDerivation, 1, 0), iterations, cipherSpec.keyBytes, hashName)
+  const decipher = createDecipheriv(cipherSpec.name, derivedKey, select(encryptionScheme, 1))
+  const ciphertext = select(encryptedInfo, 2)
   try {
     return splitValues(select(Buffer.concat([decipher.update(ciphertext), decipher.final()]), 0))
   } catch {

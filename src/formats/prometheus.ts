@@ -9,8 +9,8 @@ export interface PrometheusMetric {
 export const formatPrometheusMetrics = (metrics: readonly PrometheusMetric[]): string =>
   metrics
     .map(({ name, help, samples }) => {
-      const lines = samples.map(({ value, labels }) => `${name}${labelsText(labels)} ${value}\n`)
-      return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${lines.join('')}`
+      const sampleLines = samples.map(({ value, labels }) => `${name}${labelsText(labels)} ${value}\n`)
+      return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${sampleLines.join('')}`
     })
     .join('')
 

@@ -26,35 +26,35 @@ export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
   let writtenBytes = 0
   let pos = start
 
-  const claim = (length: number): number => {
+  const reserveOutput = (length: number): number => {
     if (writtenBytes + length > size) throw new SnappyDamageError(pos, `it holds more than the ${size} bytes it claims`)
     return writtenBytes + length
   }
 
   while (pos < block.length) {
-    const tag = byteAt(block, pos)
-    const kind = tag & 3
-    if (kind === 0) {
-      const lengthBytes = Math.max(0, (tag >> 2) - 59)
-      const length = (lengthBytes === 0 ? tag >> 2 : littleEndian(block, pos + 1, lengthBytes)) + 1
-      const literalStart = pos + 1 + lengthBytes
+    const tagByte = byteAt(block, pos)
+    const elementType = tagByte & 3
+    if (elementType === 0) {
+      const lengthWidth = Math.max(0, (tagByte >> 2) - 59)
+      const length = (lengthWidth === 0 ? tagByte >> 2 : littleEndian(block, pos + 1, lengthWidth)) + 1
+      const literalStart = pos + 1 + lengthWidth
       if (literalStart + length > block.length)
         throw new SnappyDamageError(pos, `a literal of ${length} bytes runs past the end`)
-      const end = claim(length)
+      const outputEnd = reserveOutput(length)
       pos = literalStart + length
       if (length > manyBytes) output.set(block.subarray(literalStart, pos), writtenBytes)
       else for (let index = 0; index < length; index++) output[writtenBytes + index] = block[literalStart + index] ?? 0
-      writtenBytes = end
+      writtenBytes = outputEnd
     } else {
-      const distanceBytes = kind === 1 ? 1 : kind === 2 ? 2 : 4
-      const length = kind === 1 ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1
-      const distance = littleEndian(block, pos + 1, distanceBytes) + (kind === 1 ? (tag >> 5) * 256 : 0)
+      const distanceWidth = elementType === 1 ? 1 : elementType === 2 ? 2 : 4
+      const copyLength = elementType === 1 ? ((tagByte >> 2) & 7) + 4 : (tagByte >> 2) + 1
+      const distance = littleEndian(block, pos + 1, distanceWidth) + (elementType === 1 ? (tagByte >> 5) * 256 : 0)
       if (distance === 0 || distance > writtenBytes)
         throw new SnappyDamageError(pos, `a copy reaches ${distance} bytes back from ${writtenBytes}`)
-      const end = claim(length)
+      const outputEnd = reserveOutput(copyLength)
       // Byte by byte: a copy may overlap what it writes, which is how Snappy repeats a pattern.
-      for (; writtenBytes < end; writtenBytes++) output[writtenBytes] = output[writtenBytes - distance] ?? 0
-      pos += 1 + distanceBytes
+      for (; writtenBytes < outputEnd; writtenBytes++) output[writtenBytes] = output[writtenBytes - distance] ?? 0
+      pos += 1 + distanceWidth
     }
   }
 
@@ -72,9 +72,9 @@ function claimedSize(block: Uint8Array): { size: number; start: number } {
   throw new SnappyDamageError(0, 'its size field does not end')
 }
 
-function littleEndian(bytes: Uint8Array, offset: number, width: number): number {
+function littleEndian(bytes: Uint8Array, offset: number, byteCount: number): number {
   let value = 0
-  for (let i = width - 1; i >= 0; i--) value = value * 256 + byteAt(bytes, offset + i)
+  for (let i = byteCount - 1; i >= 0; i--) value = value * 256 + byteAt(bytes, offset + i)
   return value
 }
 

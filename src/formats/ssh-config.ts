@@ -26,22 +26,22 @@ export function parseSshConfig(text: string): readonly SshConfigDirective[] {
 /** Unlike a shell, ssh keeps a backslash unless a quote, a backslash or an unquoted space follows it. */
 function splitArguments(text: string): Pick<SshConfigDirective, 'args' | 'hasUnclosedQuote'> {
   const args: string[] = []
-  let word: string | undefined
-  let quote: string | undefined
-  for (const [piece] of text.matchAll(/\\["'\\ ]|./gs)) {
-    if (word === undefined && piece === '#') break
-    if (quote === undefined && (piece === ' ' || piece === '\t')) {
-      if (word !== undefined) args.push(word)
-      word = undefined
+  let currentWord: string | undefined
+  let openQuote: string | undefined
+  for (const [charOrEscape] of text.matchAll(/\\["'\\ ]|./gs)) {
+    if (currentWord === undefined && charOrEscape === '#') break
+    if (openQuote === undefined && (charOrEscape === ' ' || charOrEscape === '\t')) {
+      if (currentWord !== undefined) args.push(currentWord)
+      currentWord = undefined
       continue
     }
-    word ??= ''
-    if (piece === quote) quote = undefined
-    else if (quote === undefined && (piece === '"' || piece === "'")) quote = piece
-    else if (piece === '\\ ' && quote !== undefined) word += piece
-    else word += piece.at(-1)
+    currentWord ??= ''
+    if (charOrEscape === openQuote) openQuote = undefined
+    else if (openQuote === undefined && (charOrEscape === '"' || charOrEscape === "'")) openQuote = charOrEscape
+    else if (charOrEscape === '\\ ' && openQuote !== undefined) currentWord += charOrEscape
+    else currentWord += charOrEscape.at(-1)
   }
   // ssh refuses such a line. The quote is most likely part of a name.
-  if (quote !== undefined) return { args: text.split(/[ \t]+/), hasUnclosedQuote: true }
-  return { args: word === undefined ? args : [...args, word], hasUnclosedQuote: false }
+  if (openQuote !== undefined) return { args: text.split(/[ \t]+/), hasUnclosedQuote: true }
+  return { args: currentWord === undefined ? args : [...args, currentWord], hasUnclosedQuote: false }
 }

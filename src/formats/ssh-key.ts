@@ -36,9 +36,9 @@ export function parseEd25519PublicKey(publicKey: Buffer): KeyObject {
   const reader = createSshWireReader(publicKey)
   const type = reader.string().toString('latin1')
   if (type !== keyType) throw new Error(`a key of type ${JSON.stringify(type)}; dcosctl knows ${keyType} alone`)
-  const x = reader.string()
-  if (x.length !== 32 || !reader.atEnd()) throw new Error(`not a whole ${keyType} key`)
-  return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x: x.toString('base64url') }, format: 'jwk' })
+  const rawPublicKey = reader.string()
+  if (rawPublicKey.length !== 32 || !reader.atEnd()) throw new Error(`not a whole ${keyType} key`)
+  return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x: rawPublicKey.toString('base64url') }, format: 'jwk' })
 }
 
 export function generateSshKey(comment: string): PrivateSshKey {
@@ -46,36 +46,36 @@ export function generateSshKey(comment: string): PrivateSshKey {
   return { privateKey, publicKey: sshPublicKey(halvesOf(privateKey).x), comment }
 }
 
-const sshPublicKey = (x: Buffer): Buffer => Buffer.concat([encodeSshString(keyType), encodeSshString(x)])
+const sshPublicKey = (rawKey: Buffer): Buffer => Buffer.concat([encodeSshString(keyType), encodeSshString(rawKey)])
 
-function halvesOf(key: KeyObject): { readonly seed: Buffer; readonly x: Buffer } {
-  const { d = '', x = '' } = key.export({ format: 'jwk' })
+function halvesOf(privateKey: KeyObject): { readonly seed: Buffer; readonly x: Buffer } {
+  const { d = '', x = '' } = privateKey.export({ format: 'jwk' })
   return { seed: Buffer.from(d, 'base64url'), x: Buffer.from(x, 'base64url') }
 }
 
-const [begin, end] = ['-----BEGIN OPENSSH PRIVATE KEY-----', '-----END OPENSSH PRIVATE KEY-----']
+const [beginMarker, endMarker] = ['-----BEGIN OPENSSH PRIVATE KEY-----', '-----END OPENSSH PRIVATE KEY-----']
 const magic = Buffer.from('openssh-key-v1\0')
 
 /** Formats a private key file without a passphrase (openssh PROTOCOL.key). */
 export function formatPrivateKeyFile({ privateKey, publicKey, comment }: PrivateSshKey): string {
   const { seed, x } = halvesOf(privateKey)
-  const check = randomBytes(4)
-  const secret = Buffer.concat([
+  const checkBytes = randomBytes(4)
+  const privateSection = Buffer.concat([
     ...[
-      check,
-      check,
+      checkBytes,
+      checkBytes,
       encodeSshString(keyType),
       encodeSshString(x),
       encodeSshString(Buffer.concat([seed, x])),
       encodeSshString(comment),
     ],
   ])
-  const padding = Buffer.from(Array.from({ length: (8 - (secret.length % 8)) % 8 }, (_, index) => index + 1))
-  const keyBytes = Buffer.concat([
+  const padding = Buffer.from(Array.from({ length: (8 - (privateSection.length % 8)) % 8 }, (_, index) => index + 1))
+  const fileBytes = Buffer.concat([
     ...[magic, encodeSshString('none'), encodeSshString('none'), encodeSshString('')],
-    ...[encodeSshUint32(1), encodeSshString(publicKey), encodeSshString(Buffer.concat([secret, padding]))],
+    ...[encodeSshUint32(1), encodeSshString(publicKey), encodeSshString(Buffer.concat([privateSection, padding]))],
   ])
-  return `${begin}\n${toWrappedBase64(keyBytes)}\n${end}\n`
+  return `${beginMarker}\n${toWrappedBase64(fileBytes)}\n${endMarker}\n`
 }
 
 /** Encodes bytes as Base64 with a line break after every 70 characters, as OpenSSH does. */
@@ -83,11 +83,11 @@ export const toWrappedBase64 = (bytes: Buffer): string => bytes.toString('base64
 
 /** Returns the public key, which a private key file of any type has in the clear. Undefined for other files. */
 export function findPublicKeyInPrivateKeyFile(text: string): Buffer | undefined {
-  const file = createSshWireReader(Buffer.from(text.split(begin)[1]?.split(end)[0] ?? '', 'base64'))
+  const fileReader = createSshWireReader(Buffer.from(text.split(beginMarker)[1]?.split(endMarker)[0] ?? '', 'base64'))
   try {
-    if (!file.bytes(magic.length).equals(magic)) return undefined
-    for (const _field of ['cipher', 'key derivation', 'its options']) file.string()
-    return file.number() === 1 ? file.string() : undefined
+    if (!fileReader.bytes(magic.length).equals(magic)) return undefined
+    for (const _field of ['cipher', 'key derivation', 'its options']) fileReader.string()
+    return fileReader.number() === 1 ? fileReader.string() : undefined
   } catch {
     return undefined
   }
@@ -95,24 +95,24 @@ export function findPublicKeyInPrivateKeyFile(text: string): Buffer | undefined 
 
 /** Parses an OpenSSH private key. @throws Error, whose message never contains any part of the key */
 export function parsePrivateKeyFile(text: string): PrivateSshKey {
-  const [, base64] = new RegExp(`^${begin}\n([A-Za-z0-9+/=\n]+)\n${end}\n*$`).exec(text) ?? []
+  const [, base64] = new RegExp(`^${beginMarker}\n([A-Za-z0-9+/=\n]+)\n${endMarker}\n*$`).exec(text) ?? []
   if (base64 === undefined) throw new Error('it is not a private key of OpenSSH')
-  const file = createSshWireReader(Buffer.from(base64, 'base64'))
-  if (!file.bytes(magic.length).equals(magic)) throw new Error('it is not a private key of OpenSSH')
-  if (file.string().toString() !== 'none') throw new Error('it has a passphrase')
-  file.string()
-  file.string()
-  if (file.number() !== 1) throw new Error('it holds more than one key')
-  const publicKey = Buffer.from(file.string())
+  const fileReader = createSshWireReader(Buffer.from(base64, 'base64'))
+  if (!fileReader.bytes(magic.length).equals(magic)) throw new Error('it is not a private key of OpenSSH')
+  if (fileReader.string().toString() !== 'none') throw new Error('it has a passphrase')
+  fileReader.string()
+  fileReader.string()
+  if (fileReader.number() !== 1) throw new Error('it holds more than one key')
+  const publicKey = Buffer.from(fileReader.string())
   parseEd25519PublicKey(publicKey)
-  const secret = createSshWireReader(file.string())
-  const check = secret.number()
-  if (secret.number() !== check) throw new Error('it is damaged')
-  secret.string()
-  const x = secret.string()
-  const seed = secret.string().subarray(0, 32)
-  const jwk = { kty: 'OKP', crv: 'Ed25519', d: seed.toString('base64url'), x: x.toString('base64url') }
+  const secretReader = createSshWireReader(fileReader.string())
+  const checkNumber = secretReader.number()
+  if (secretReader.number() !== checkNumber) throw new Error('it is damaged')
+  secretReader.string()
+  const rawPublicKey = secretReader.string()
+  const seed = secretReader.string().subarray(0, 32)
+  const jwk = { kty: 'OKP', crv: 'Ed25519', d: seed.toString('base64url'), x: rawPublicKey.toString('base64url') }
   const privateKey = createPrivateKey({ key: jwk, format: 'jwk' })
   if (!sshPublicKey(halvesOf(privateKey).x).equals(publicKey)) throw new Error('its two halves do not belong together')
-  return { privateKey, publicKey, comment: secret.string().toString() }
+  return { privateKey, publicKey, comment: secretReader.string().toString() }
 }

@@ -8,16 +8,16 @@ export function matchesSshPatterns(patterns: readonly string[], name: string): b
 
 /** `?` stands for exactly one character, and `*` for any number. A regular expression could backtrack for hours. */
 function matchesWildcards(pattern: string, name: string): boolean {
-  const [prefix = '', ...middle] = pattern.split('*')
-  const suffix = middle.pop()
-  const fitsAt = (part: string, start: number) =>
-    part.split('').every((character, offset) => character === '?' || character === name[start + offset])
+  const [prefix = '', ...middleParts] = pattern.split('*')
+  const suffix = middleParts.pop()
+  const fitsAt = (patternPart: string, nameOffset: number) =>
+    patternPart.split('').every((character, offset) => character === '?' || character === name[nameOffset + offset])
   if (suffix === undefined) return prefix.length === name.length && fitsAt(prefix, 0)
   let position = prefix.length
-  for (const part of middle) {
-    while (position < name.length && !fitsAt(part, position)) position += 1
-    position += part.length
+  for (const middlePart of middleParts) {
+    while (position < name.length && !fitsAt(middlePart, position)) position += 1
+    position += middlePart.length
   }
-  const lastStart = name.length - suffix.length
-  return position <= lastStart && fitsAt(prefix, 0) && fitsAt(suffix, lastStart)
+  const suffixStart = name.length - suffix.length
+  return position <= suffixStart && fitsAt(prefix, 0) && fitsAt(suffix, suffixStart)
 }

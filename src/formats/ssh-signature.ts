@@ -5,7 +5,7 @@ import { createSshWireReader, encodeSshString, encodeSshUint32 } from './ssh-wir
 
 const magic = Buffer.from('SSHSIG')
 const version = 1
-const [begin, end] = ['-----BEGIN SSH SIGNATURE-----', '-----END SSH SIGNATURE-----']
+const [beginMarker, endMarker] = ['-----BEGIN SSH SIGNATURE-----', '-----END SSH SIGNATURE-----']
 const signatureType = 'ssh-ed25519'
 /** The hash algorithms that ssh-keygen accepts. */
 const digests = ['sha512', 'sha256']
@@ -14,14 +14,14 @@ const digests = ['sha512', 'sha256']
  * Builds the bytes that are signed. The namespace says what a signature is for, so that it can't be used for anything
  * else.
  */
-const signedBytes = (namespace: string, digest: string, message: Uint8Array): Buffer =>
+const signedBytes = (namespace: string, hashAlgorithm: string, message: Uint8Array): Buffer =>
   Buffer.concat([
-    ...[magic, encodeSshString(namespace), encodeSshString(''), encodeSshString(digest)],
-    encodeSshString(createHash(digest).update(message).digest()),
+    ...[magic, encodeSshString(namespace), encodeSshString(''), encodeSshString(hashAlgorithm)],
+    encodeSshString(createHash(hashAlgorithm).update(message).digest()),
   ])
 
 export function createSshSignature(message: Uint8Array, namespace: string, key: PrivateSshKey): string {
-  const bytes = sign(null, signedBytes(namespace, 'sha512', message), key.privateKey)
+  const signatureBytes = sign(null, signedBytes(namespace, 'sha512', message), key.privateKey)
   const blob = Buffer.concat([
     ...[
       magic,
@@ -31,9 +31,9 @@ export function createSshSignature(message: Uint8Array, namespace: string, key: 
       encodeSshString(''),
       encodeSshString('sha512'),
     ],
-    encodeSshString(Buffer.concat([encodeSshString(signatureType), encodeSshString(bytes)])),
+    encodeSshString(Buffer.concat([encodeSshString(signatureType), encodeSshString(signatureBytes)])),
   ])
-  return `${begin}\n${toWrappedBase64(blob)}\n${end}\n`
+  return `${beginMarker}\n${toWrappedBase64(blob)}\n${endMarker}\n`
 }
 
 /**
@@ -42,21 +42,21 @@ export function createSshSignature(message: Uint8Array, namespace: string, key: 
  * @throws Error if it is not a signature of this message for this namespace
  */
 export function verifySshSignature(message: Uint8Array, namespace: string, signature: string): Buffer {
-  const [, base64] = new RegExp(`^${begin}\n([A-Za-z0-9+/=\n]+)\n${end}\n*$`).exec(signature) ?? []
+  const [, base64] = new RegExp(`^${beginMarker}\n([A-Za-z0-9+/=\n]+)\n${endMarker}\n*$`).exec(signature) ?? []
   if (base64 === undefined) throw new Error('it is not an SSH signature')
-  const blob = createSshWireReader(Buffer.from(base64, 'base64'))
-  if (!blob.bytes(magic.length).equals(magic) || blob.number() !== version)
+  const blobReader = createSshWireReader(Buffer.from(base64, 'base64'))
+  if (!blobReader.bytes(magic.length).equals(magic) || blobReader.number() !== version)
     throw new Error('it is not an SSH signature of version 1')
-  const publicKey = Buffer.from(blob.string())
-  const itsNamespace = blob.string().toString()
+  const publicKey = Buffer.from(blobReader.string())
+  const itsNamespace = blobReader.string().toString()
   if (itsNamespace !== namespace) throw new Error(`it is for ${JSON.stringify(itsNamespace)}, not for ${namespace}`)
-  blob.string()
-  const digest = blob.string().toString()
+  blobReader.string()
+  const digest = blobReader.string().toString()
   if (!digests.includes(digest)) throw new Error(`it is made with ${JSON.stringify(digest)}`)
-  const reader = createSshWireReader(blob.string())
+  const reader = createSshWireReader(blobReader.string())
   const verifier = parseEd25519PublicKey(publicKey)
-  const type = reader.string().toString()
-  if (type !== signatureType || !verify(null, signedBytes(namespace, digest, message), verifier, reader.string()))
+  const actualType = reader.string().toString()
+  if (actualType !== signatureType || !verify(null, signedBytes(namespace, digest, message), verifier, reader.string()))
     throw new Error('it is not the signature of these bytes')
   return publicKey
 }

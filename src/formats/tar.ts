@@ -9,13 +9,13 @@ const typeAt = 156
 
 /**
  * Yields the entries of a tar stream. Read each entry to its end, or `resume` it, before you ask for the next one.
- * @throws what reading `tar` throws, and Error if it is damaged or cut off
+ * @throws what reading `tarStream` throws, and Error if it is damaged or cut off
  */
-export async function* readTarEntries(tar: AsyncIterable<unknown>) {
-  const entries = extract()
-  const pipelineDone = pipeline(requireTarEnd(tar), entries)
+export async function* readTarEntries(tarStream: AsyncIterable<unknown>) {
+  const extractor = extract()
+  const pipelineDone = pipeline(requireTarEnd(tarStream), extractor)
   pipelineDone.catch(() => {}) // The reader of the entries gets the error, and the promise is awaited below.
-  yield* entries
+  yield* extractor
   await pipelineDone
 }
 
@@ -23,14 +23,14 @@ export async function* readTarEntries(tar: AsyncIterable<unknown>) {
  * Passes the stream through, and throws if its end marker is missing. tar-stream accepts a tar that stops between two
  * files, which is where a connection may drop.
  */
-async function* requireTarEnd(pieces: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
-  const end = new TarEnd()
-  for await (const piece of pieces) {
-    if (!(piece instanceof Uint8Array)) throw new TypeError('a tar is made of bytes')
-    end.pass(piece)
-    yield piece
+async function* requireTarEnd(chunks: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
+  const endDetector = new TarEnd()
+  for await (const chunk of chunks) {
+    if (!(chunk instanceof Uint8Array)) throw new TypeError('a tar is made of bytes')
+    endDetector.pass(chunk)
+    yield chunk
   }
-  if (!end.isReached) throw new Error('the archive was cut off: the end of the tar is missing')
+  if (!endDetector.isReached) throw new Error('the archive was cut off: the end of the tar is missing')
 }
 
 /** Looks for a block of zeros where the next header would be. */
@@ -40,18 +40,18 @@ class TarEnd {
   #bytesLeft = 0
   isReached = false
 
-  pass(piece: Uint8Array): void {
-    for (let offset = 0; offset < piece.length && !this.isReached; ) {
+  pass(chunk: Uint8Array): void {
+    for (let offset = 0; offset < chunk.length && !this.isReached; ) {
       if (this.#bytesLeft > 0) {
-        const skippedBytes = Math.min(this.#bytesLeft, piece.length - offset)
+        const skippedBytes = Math.min(this.#bytesLeft, chunk.length - offset)
         this.#bytesLeft -= skippedBytes
         offset += skippedBytes
         continue
       }
-      const part = piece.subarray(offset, offset + blockBytes - this.#filledBytes)
-      this.#header.set(part, this.#filledBytes)
-      this.#filledBytes += part.length
-      offset += part.length
+      const headerPart = chunk.subarray(offset, offset + blockBytes - this.#filledBytes)
+      this.#header.set(headerPart, this.#filledBytes)
+      this.#filledBytes += headerPart.length
+      offset += headerPart.length
       if (this.#filledBytes === blockBytes) this.#readHeader()
     }
   }
@@ -68,12 +68,12 @@ class TarEnd {
  * and folders have no content.
  */
 function sizeIn(header: Buffer): number {
-  const type = header[typeAt] ?? 0
-  if (type >= 0x31 && type <= 0x36) return 0
+  const entryType = header[typeAt] ?? 0
+  if (entryType >= 0x31 && entryType <= 0x36) return 0
   if (header.readUInt8(sizeAt) >= 0x80) return Number(header.readBigUInt64BE(sizeAt + sizeBytes - 8))
-  const digits = header
+  const octalDigits = header
     .toString('latin1', sizeAt, sizeAt + sizeBytes)
     .replaceAll('\0', ' ')
     .trim()
-  return Number.parseInt(digits || '0', 8)
+  return Number.parseInt(octalDigits || '0', 8)
 }

@@ -7,16 +7,16 @@ const quotedOrComment = /"[^"]*"|'[^']*'|(?:^| )#.*/g
 function oddSpaces(text: string): readonly { readonly line: number; readonly says: string }[] {
   if (!oddSpace.test(text)) return []
   return text.split('\n').flatMap((line, index) => {
-    const match = oddSpace.exec(line.replaceAll(quotedOrComment, part => ' '.repeat(part.length)))
-    if (!match) return []
-    const positionText = line[match.index - 1] === ':' ? 'after the colon' : `in column ${match.index + 1}`
-    const [kind, suggestion] = /[\u200b\u2060]/.test(match[0])
+    const spaceMatch = oddSpace.exec(line.replaceAll(quotedOrComment, ignoredText => ' '.repeat(ignoredText.length)))
+    if (!spaceMatch) return []
+    const positionText = line[spaceMatch.index - 1] === ':' ? 'after the colon' : `in column ${spaceMatch.index + 1}`
+    const [spaceKind, suggestion] = /[\u200b\u2060]/.test(spaceMatch[0])
       ? ['zero-width', 'delete it']
-      : [/[\u00a0\u2007\u202f]/.test(match[0]) ? 'no-break' : 'typographic', 'type a normal space']
+      : [/[\u00a0\u2007\u202f]/.test(spaceMatch[0]) ? 'no-break' : 'typographic', 'type a normal space']
     return [
       {
         line: index + 1,
-        says: `there is a ${kind} space ${positionText} (invisible, from a web page or chat); ${suggestion}`,
+        says: `there is a ${spaceKind} space ${positionText} (invisible, from a web page or chat); ${suggestion}`,
       },
     ]
   })
@@ -25,9 +25,9 @@ function oddSpaces(text: string): readonly { readonly line: number; readonly say
 /** Reports Unicode spaces, and drops the parser's misleading errors for the same line and the next. */
 export function withUnicodeSpaceErrors<T extends { readonly line: number }>(
   text: string,
-  mistakes: readonly T[],
+  parseErrors: readonly T[],
 ): readonly (T | ReturnType<typeof oddSpaces>[number])[] {
   const spaceErrors = oddSpaces(text)
   const affectedLines = new Set(spaceErrors.flatMap(({ line }) => [line, line + 1]))
-  return [...spaceErrors, ...mistakes.filter(({ line }) => !affectedLines.has(line))]
+  return [...spaceErrors, ...parseErrors.filter(({ line }) => !affectedLines.has(line))]
 }

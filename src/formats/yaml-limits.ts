@@ -14,8 +14,8 @@ const costOfAlias = 200
 /** Counts words and brackets, for each of which the parser needs about 600 bytes. One line can hold millions. */
 export function hasMoreYamlTokensThan(text: string, maxTokens: number): boolean {
   if (text.length <= maxTokens) return false
-  let tokens = 0
-  for (const token of new Lexer().lex(text)) if (token.trim() !== '' && ++tokens > maxTokens) return true
+  let tokenCount = 0
+  for (const token of new Lexer().lex(text)) if (token.trim() !== '' && ++tokenCount > maxTokens) return true
   return false
 }
 
@@ -29,32 +29,32 @@ export class InvalidYamlError extends Error {
 }
 
 /** Checks the contents of all documents in a file against the limits. @throws InvalidYamlError */
-export function checkYamlExpansionLimits(contents: readonly unknown[]): void {
-  const anchors = new Map<string, Node>()
-  const targets = new Map<Node, Node | undefined>()
-  const resolveAlias = (node: unknown) => (isAlias(node) ? targets.get(node) : node)
-  let values = 0
-  const walk = (node: unknown, depth: number, isCopy: boolean): void => {
+export function checkYamlExpansionLimits(documentRoots: readonly unknown[]): void {
+  const nodeByAnchor = new Map<string, Node>()
+  const targetByAlias = new Map<Node, Node | undefined>()
+  const resolveAlias = (node: unknown) => (isAlias(node) ? targetByAlias.get(node) : node)
+  let valueCount = 0
+  const visitNode = (node: unknown, depth: number, isCopy: boolean): void => {
     if (!isNode(node)) return
-    values += isAlias(node) ? costOfAlias : 1
-    if (values > maxValues) throw new InvalidYamlError(node, tooManyAliasesMessage)
+    valueCount += isAlias(node) ? costOfAlias : 1
+    if (valueCount > maxValues) throw new InvalidYamlError(node, tooManyAliasesMessage)
     if (depth > maxNestingDepth) throw new InvalidYamlError(node, nestedTooDeeplyMessage)
     if (isAlias(node)) {
-      if (!isCopy) targets.set(node, anchors.get(node.source))
+      if (!isCopy) targetByAlias.set(node, nodeByAnchor.get(node.source))
       if (!resolveAlias(node))
         throw new InvalidYamlError(node, `there is no anchor &${node.source} above it in this document`)
-      walk(resolveAlias(node), depth, true)
-    } else if (node.anchor && !isCopy) anchors.set(node.anchor, node)
+      visitNode(resolveAlias(node), depth, true)
+    } else if (node.anchor && !isCopy) nodeByAnchor.set(node.anchor, node)
     for (const item of isCollection(node) ? node.items : []) {
-      for (const part of isPair(item) ? [item.key, item.value] : [item]) walk(part, depth + 1, isCopy)
+      for (const childNode of isPair(item) ? [item.key, item.value] : [item]) visitNode(childNode, depth + 1, isCopy)
       if (!isPair(item) || !isScalar(item.key) || item.key.source !== '<<' || item.key.type !== 'PLAIN') continue
       const mergeSource = resolveAlias(item.value)
       if (!(isSeq(mergeSource) ? mergeSource.items.map(resolveAlias) : [mergeSource]).every(isMap))
         throw new InvalidYamlError(item.key, 'a merge key needs an object or a list of objects, as in <<: *defaults')
     }
   }
-  for (const content of contents) {
-    anchors.clear()
-    walk(content, 0, false)
+  for (const documentRoot of documentRoots) {
+    nodeByAnchor.clear()
+    visitNode(documentRoot, 0, false)
   }
 }

@@ -30,7 +30,7 @@ interface NodeProblem {
 export function combineNodeAnswers<T>(
   answers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
-  findProblem: (value: T, node: NodeName) => NodeCheckProblem,
+  findProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
   const problems: NodeProblem[] = []
   for (const answer of answers) {
@@ -43,7 +43,7 @@ export function combineNodeAnswers<T>(
   }
   if (problems.length === 0) return { well: true, saw, wanted }
   const descriptions = [...Map.groupBy(problems, ({ message }) => message)].map(
-    ([message, group]) => `${formatNodes(group)}: ${message}`,
+    ([message, sameProblems]) => `${formatNodes(sameProblems)}: ${message}`,
   )
   const unknown = problems.every(({ isUnknown }) => isUnknown)
   const severity = findWorstSeverity(problems)
@@ -57,8 +57,8 @@ export function combineNodeAnswers<T>(
   }
 }
 
-const formatNodes = (items: readonly { readonly node: NodeName }[]): string =>
-  formatShortList(items.map(({ node }) => node))
+const formatNodes = (nodeResults: readonly { readonly node: NodeName }[]): string =>
+  formatShortList(nodeResults.map(({ node }) => node))
 
 const stripNodeName = ({ node, trouble }: { readonly node: string; readonly trouble: string }): string =>
   trouble.startsWith(`${node} `) ? trouble.slice(node.length + 1) : trouble
@@ -70,24 +70,24 @@ function findWorstSeverity(problems: readonly NodeProblem[]): Severity | undefin
 
 /**
  * Evaluates only the nodes that answered, so that not every check repeats that a node is down.
- * @param suggestion the suggestion to show if no node answers
+ * @param noAnswerRemedy the suggestion to show if no node answers
  */
 export function evaluateRespondingNodes<T>(
   answers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
-  suggestion: Suggestion,
-  findProblem: (value: T, node: NodeName) => NodeCheckProblem,
+  noAnswerRemedy: Suggestion,
+  findProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
   const successes = answers.filter(answer => 'value' in answer)
   const failures = answers.filter(answer => 'trouble' in answer)
   const [firstFailure] = failures
   if (firstFailure && successes.length === 0) {
     const isUnknown = failures.some(({ isDown }) => !isDown)
-    const reason = `no node answers; ${firstFailure.node}: ${stripNodeName(firstFailure)}`
-    return { well: false, ...(isUnknown && { unknown: isUnknown }), saw: reason, wanted, remedy: suggestion }
+    const noAnswerText = `no node answers; ${firstFailure.node}: ${stripNodeName(firstFailure)}`
+    return { well: false, ...(isUnknown && { unknown: isUnknown }), saw: noAnswerText, wanted, remedy: noAnswerRemedy }
   }
-  const sawIfHealthy = firstFailure ? `${saw}; no answer from ${formatNodes(failures)}` : saw
-  return combineNodeAnswers(successes, { saw: sawIfHealthy, wanted, remedy }, findProblem)
+  const healthyText = firstFailure ? `${saw}; no answer from ${formatNodes(failures)}` : saw
+  return combineNodeAnswers(successes, { saw: healthyText, wanted, remedy }, findProblem)
 }
 
 export const getSuccessfulAnswerValues = <T>(answers: readonly PerNodeResult<T>[]): readonly T[] =>

@@ -21,18 +21,18 @@ export async function askHealthChecks(
   ctx: ClusterContext,
   checks: readonly HealthCheck[],
   { saveMetrics, ...history }: CheckHistory = { past: [], periodSeconds: 0 },
-  wait?: WaitBeforeRecheck,
+  waitToRecheck?: WaitBeforeRecheck,
 ): Promise<readonly HealthCheckResult[]> {
   enableLongerResponseCaching(ctx)
-  const [source] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', discoverAgents }] as const)
+  const [agentSource] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', discoverAgents }] as const)
   // Without a leading master the agents can't be listed, so they are not checked.
-  const agents = source?.discoverAgents(ctx).catch(() => [])
-  const timeoutsMs = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
-  const timeoutMs = Promise.resolve(agents).then(agentList =>
-    Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + (agentList?.length ?? 0)), ...timeoutsMs),
+  const agentsPromise = agentSource?.discoverAgents(ctx).catch(() => [])
+  const checkTimeoutsMs = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
+  const timeoutMsPromise = Promise.resolve(agentsPromise).then(agentList =>
+    Math.max(getCheckTimeoutMs(listMasterNames(ctx).length + (agentList?.length ?? 0)), ...checkTimeoutsMs),
   )
   const startAttempt = () => {
-    const signal = abortAfter(timeoutMs)
+    const signal = abortAfter(timeoutMsPromise)
     const observed = createHealthCheckDataSource(ctx, signal, history)
     return { observed, answer: (check: HealthCheck, limit: number) => awaitFinding(check.ask(observed, limit), signal) }
   }
@@ -41,17 +41,17 @@ export async function askHealthChecks(
   const results = await Promise.all(
     checks.map(async (check): Promise<HealthCheckResult> => {
       const { id, title, category, severity, source } = check
-      const startedAt = performance.now()
-      const limit = limits[id] ?? check.limit?.usual ?? 0
-      const query = (isFirst: boolean) => (isFirst ? firstAttempt : startAttempt()).answer(check, limit)
-      const { well: healthy, ...finding } = await runCheckWithRetries(check, query, wait)
+      const checkStartMs = performance.now()
+      const threshold = limits[id] ?? check.limit?.usual ?? 0
+      const runAttempt = (isFirst: boolean) => (isFirst ? firstAttempt : startAttempt()).answer(check, threshold)
+      const { well: healthy, ...finding } = await runCheckWithRetries(check, runAttempt, waitToRecheck)
       const saw = truncateMessage(finding.saw)
       const remedy = finding.remedy ?? null
-      const seconds = Math.round(performance.now() - startedAt) / 1000
+      const seconds = Math.round(performance.now() - checkStartMs) / 1000
       return { id, title, category, severity, healthy, ...finding, saw, remedy, source, seconds }
     }),
   )
-  await Promise.all([agents, saveMetrics?.(firstAttempt.observed)])
+  await Promise.all([agentsPromise, saveMetrics?.(firstAttempt.observed)])
   return results
 }
 
@@ -59,18 +59,18 @@ export async function askHealthChecks(
 function abortAfter(timeoutMs: Promise<number>): AbortSignal {
   const controller = new AbortController()
   void timeoutMs.then(ms => {
-    const limit = AbortSignal.timeout(ms)
-    const abort = () => controller.abort(limit.reason)
-    if (limit.aborted) abort()
-    else limit.addEventListener('abort', abort)
+    const timeoutSignal = AbortSignal.timeout(ms)
+    const forwardAbort = () => controller.abort(timeoutSignal.reason)
+    if (timeoutSignal.aborted) forwardAbort()
+    else timeoutSignal.addEventListener('abort', forwardAbort)
   })
   return controller.signal
 }
 
 /** Waits for a check's finding. An exception or a timeout becomes a failed finding with the reason. */
-async function awaitFinding(pending: Promise<HealthFinding>, signal: AbortSignal): Promise<HealthFinding> {
+async function awaitFinding(pendingFinding: Promise<HealthFinding>, signal: AbortSignal): Promise<HealthFinding> {
   try {
-    const answer = await awaitUnlessAborted(pending, signal)
+    const answer = await awaitUnlessAborted(pendingFinding, signal)
     if (answer) return answer.value
     throw new OperationError('no answer within the time limit')
   } catch (error) {
@@ -80,28 +80,28 @@ async function awaitFinding(pending: Promise<HealthFinding>, signal: AbortSignal
   }
 }
 
-/** Waits the given number of seconds before check `id` is repeated. */
-type WaitBeforeRecheck = (seconds: number, id: string) => Promise<void>
+/** Waits the given number of seconds before check `checkId` is repeated. */
+type WaitBeforeRecheck = (seconds: number, checkId: string) => Promise<void>
 
 /**
  * Runs a check until it passes or runs out of attempts, and returns the last finding: an election takes seconds, and a
  * queue may clear in a minute.
- * @param wait undefined to disable retries
+ * @param waitToRecheck undefined to disable retries
  */
 async function runCheckWithRetries(
   { id, looks }: Pick<HealthCheck, 'id' | 'looks'>,
-  runAttempt: (isFirst: boolean) => Promise<HealthFinding>,
-  wait: WaitBeforeRecheck | undefined,
+  runAttempt: (isFirstAttempt: boolean) => Promise<HealthFinding>,
+  waitToRecheck: WaitBeforeRecheck | undefined,
 ): Promise<HealthFinding> {
   let finding = await runAttempt(true)
-  if (finding.well || !looks || !wait) return finding
-  for (let attempts = 1; !finding.well && attempts < looks.times; attempts++) {
-    await wait(looks.apart, id)
+  if (finding.well || !looks || !waitToRecheck) return finding
+  for (let attemptCount = 1; !finding.well && attemptCount < looks.times; attemptCount++) {
+    await waitToRecheck(looks.apart, id)
     finding = await runAttempt(false)
   }
   if (finding.well) return finding
   return { ...finding, saw: `${finding.saw}, ${looks.times} times in ${(looks.times - 1) * looks.apart} s` }
 }
 
-export const waitBeforeRecheck: WaitBeforeRecheck = (seconds, id) =>
-  withWaitIndicator('a second look at', id, pause(seconds * 1000))
+export const waitBeforeRecheck: WaitBeforeRecheck = (seconds, checkId) =>
+  withWaitIndicator('a second look at', checkId, pause(seconds * 1000))

@@ -17,21 +17,21 @@ type LocationAssessment = Pick<CheckVerdict, 'saw' | 'remedy'>
  * @throws DcosctlError if there is no store; StoreError if one does not answer
  */
 export async function assessBackupStoreSafety(ctx: ClusterContext): Promise<LocationAssessment> {
-  const places = await Promise.all(listStoreNames(ctx).map(name => assessStore(getContextForStore(ctx, name))))
-  const saw = places.map(assessment => assessment.saw).join('; ')
-  const remedy = places.some(assessment => assessment.remedy === undefined) ? undefined : places[0]?.remedy
+  const assessments = await Promise.all(listStoreNames(ctx).map(name => assessStore(getContextForStore(ctx, name))))
+  const saw = assessments.map(assessment => assessment.saw).join('; ')
+  const remedy = assessments.some(assessment => assessment.remedy === undefined) ? undefined : assessments[0]?.remedy
   return remedy === undefined ? { saw } : { saw, remedy }
 }
 
 async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
   const store = await ctx.store()
   const { nodes } = ctx.file
-  const settings = getStoreSettings(ctx)
-  if (settings && 's3' in settings) {
+  const storeSettings = getStoreSettings(ctx)
+  if (storeSettings && 's3' in storeSettings) {
     const retention = await store.staysAfterRemoval()
     if (retention?.isSuspended)
       return { saw: `versioning of ${store.where} is suspended`, remedy: 'switch on versioning for the bucket' }
-    if (retention && settings.s3.objectLock)
+    if (retention && storeSettings.s3.objectLock)
       return { saw: `${store.where} keeps locked versions of what is deleted (Object Lock)` }
     if (retention?.isCertain) return { saw: `${store.where} keeps versions of what is deleted` }
     if (retention) return { saw: retention.message, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
@@ -42,8 +42,8 @@ async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
     (interfaces ?? []).map(({ address }) => address),
   )
   const nodeAddresses = [...[...ctx.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
-  const isNode = nodeAddresses.some(address => localAddresses.includes(address))
-  if (!isNode) return { saw: `${store.where} is on no node of the cluster` }
+  const isOnClusterNode = nodeAddresses.some(nodeAddress => localAddresses.includes(nodeAddress))
+  if (!isOnClusterNode) return { saw: `${store.where} is on no node of the cluster` }
   const { type } = await getHungMountGuard(store.where)(() => statfs(store.where))
   if (remoteFilesystemTypes.includes(type)) return { saw: `${store.where} is on a share` }
   return { saw: `${store.where} is on a node of the cluster`, remedy: 'keep backups in a bucket or on a share' }

@@ -80,8 +80,8 @@ export async function getBackupStatus(
     ...(assessed && isFlawedButRestorable(assessed) && ({ isRestorable: true } as const)),
   }))
   const readableBackups = passedOver.flatMap(({ assessed }) => assessed ?? [])
-  const baseline = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
-  const apps = findAppCount(baseline ? [baseline] : [])
+  const appCountBackup = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
+  const apps = findAppCount(appCountBackup ? [appCountBackup] : [])
   if (!newest)
     return {
       newest: null,
@@ -92,7 +92,7 @@ export async function getBackupStatus(
   const { manifest } = newest
   const [running, earlierBackups] = await Promise.all([versions, findEarlierBackupsForShrinkCheck(catalog, newest)])
   const manifests = earlierBackups.map(backup => backup.manifest)
-  const [loss] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
+  const [shrinkage] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
   const { restores } = assessBackup(newest, { running })
   const limits = describeWhatCannotBeRestored(
     restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
@@ -100,7 +100,7 @@ export async function getBackupStatus(
   const isOutdated = limits.length > 0 && running.length === 1
   return {
     newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits, isOutdated },
-    shrunk: loss && { before: loss.before, says: loss.says },
+    shrunk: shrinkage && { before: shrinkage.before, says: shrinkage.says },
     apps,
     appsBefore: findAppCount(earlierBackups),
     passedOver: skippedBackups,
@@ -108,7 +108,7 @@ export async function getBackupStatus(
 }
 
 const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
-  appRestores.filter(target => !mayBeRestorable(backup, target))
+  appRestores.filter(restoreMethod => !mayBeRestorable(backup, restoreMethod))
 
 /** Returns the app count of the first backup that contains Marathon's apps. */
 function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
@@ -127,19 +127,19 @@ export function formatBackupStatus({ newest, passedOver, deletedHint }: BackupSt
     : passedOver.length > 0
       ? 'no good one'
       : 'none'
-  const count = (label: string, backups: BackupStatus['passedOver']) => {
-    const counts = [...Map.groupBy(backups, ({ why }) => why)].map(([reason, group]) => `${group.length} ${reason}`)
-    return backups.length > 0 ? [`${label}: ${counts.join(', ')}`] : []
+  const formatReasonCounts = (groupLabel: string, backups: BackupStatus['passedOver']) => {
+    const countTexts = [...Map.groupBy(backups, ({ why }) => why)].map(([reason, group]) => `${group.length} ${reason}`)
+    return backups.length > 0 ? [`${groupLabel}: ${countTexts.join(', ')}`] : []
   }
-  const { restorable = [], other = [] } = Object.groupBy(passedOver, entry =>
-    entry.isRestorable ? 'restorable' : 'other',
+  const { restorable = [], other = [] } = Object.groupBy(passedOver, skippedBackup =>
+    skippedBackup.isRestorable ? 'restorable' : 'other',
   )
   return [
     headline,
     ...(newest?.limits ?? []),
     ...(deletedHint ? [deletedHint.says] : []),
-    ...count(newest ? 'Newer, but not usable' : 'Not usable', other),
-    ...count(newest ? 'Newer and restorable, but not good' : 'Restorable, but not good', restorable),
+    ...formatReasonCounts(newest ? 'Newer, but not usable' : 'Not usable', other),
+    ...formatReasonCounts(newest ? 'Newer and restorable, but not good' : 'Restorable, but not good', restorable),
   ]
 }
 
@@ -150,24 +150,24 @@ export type BackupScheduleStatus = {
   readonly next?: readonly Suggestion[]
 } | null
 
-export async function getLocalScheduleStatus(cluster: string): Promise<BackupScheduleStatus> {
-  const schedules = await findInstalledSchedules(cluster)
+export async function getLocalScheduleStatus(clusterName: string): Promise<BackupScheduleStatus> {
+  const schedules = await findInstalledSchedules(clusterName)
   if (schedules.length === 0) return null
   const problems = (await Promise.all(schedules.map(schedule => findScheduleProblems(schedule, new Date())))).flat()
   const [cron = '?'] = schedules.flatMap(schedule => getScheduleMetadata(schedule)?.cron ?? [])
   return { cron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
 }
 
-export function formatScheduleStatus(nightly: BackupScheduleStatus): readonly string[] {
-  if (!nightly) return ['none scheduled on this host']
-  const { cron, problems } = nightly
+export function formatScheduleStatus(schedule: BackupScheduleStatus): readonly string[] {
+  if (!schedule) return ['none scheduled on this host']
+  const { cron, problems } = schedule
   if (problems.length === 0) return [`scheduled on this host: ${cron}`]
   return [`scheduled on this host, but ${problems.join('; ')}`]
 }
 
 /** Formats a label with a wrapped, indented paragraph beside it. */
-export const formatLabeledParagraph = (name: string, lines: readonly string[]): readonly string[] =>
-  lines.flatMap((line, i) => wrapText((i === 0 ? name : '').padEnd(9) + line, defaultWrapColumns, ' '.repeat(9)))
+export const formatLabeledParagraph = (label: string, lines: readonly string[]): readonly string[] =>
+  lines.flatMap((line, i) => wrapText((i === 0 ? label : '').padEnd(9) + line, defaultWrapColumns, ' '.repeat(9)))
 
 export interface ZnodeTreeSize {
   readonly znodes?: number | undefined

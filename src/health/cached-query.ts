@@ -27,10 +27,10 @@ import type { QueryFailure, QueryResult } from './cluster-status.ts'
 
 /**
  * Asks for one fact. It never rejects, so queries can be started before any is awaited.
- * @param name identifies the fact from one round to the next; no other fact may have it
+ * @param factName identifies the fact from one round to the next; no other fact may have it
  * @param maxAgeMs how long its answer is reused before it is asked again
  */
-export type Query = <T>(name: string, question: () => Promise<T>, maxAgeMs?: number) => Promise<QueryResult<T>>
+export type Query = <T>(factName: string, fetchFact: () => Promise<T>, maxAgeMs?: number) => Promise<QueryResult<T>>
 
 /** The cache time for queries that run scripts as root or open a ZooKeeper session. */
 export const shortMaxAgeMs = 15_000
@@ -48,11 +48,11 @@ export class QueryCache {
 
   /** @param timeoutMs how long the round waits for an answer. A later round picks up one that arrives late. */
   startRound(now: Date, timeoutMs = Number.POSITIVE_INFINITY): Query {
-    return async <T>(name: string, question: () => Promise<T>, maxAgeMs = 0): Promise<QueryResult<T>> => {
-      const fact = this.#getFact<T>(name)
+    return async <T>(factName: string, fetchFact: () => Promise<T>, maxAgeMs = 0): Promise<QueryResult<T>> => {
+      const fact = this.#getFact<T>(factName)
       const ageMs = fact.last ? now.getTime() - fact.last.at.getTime() : Number.POSITIVE_INFINITY
       if (fact.last && !fact.failure && ageMs < maxAgeMs) return { value: fact.last.value }
-      fact.inFlight ??= refresh(fact, question, now)
+      fact.inFlight ??= refresh(fact, fetchFact, now)
       const result = await awaitWithTimeout(fact.inFlight, timeoutMs)
       if (result && 'value' in result) return result
       const { last, failure } = fact
@@ -64,18 +64,18 @@ export class QueryCache {
   }
 
   /** Asks nothing, and returns the answer that has arrived. */
-  readonly peek: Query = async <T>(name: string): Promise<QueryResult<T>> => {
-    const { last, failure } = this.#getFact<T>(name)
+  readonly peek: Query = async <T>(factName: string): Promise<QueryResult<T>> => {
+    const { last, failure } = this.#getFact<T>(factName)
     return failure ?? (last ? { value: last.value } : pending)
   }
 
-  #getFact<T>(name: string): CachedFact<T> {
-    return getOrCreate(this.#facts, name, () => ({})) as CachedFact<T>
+  #getFact<T>(factName: string): CachedFact<T> {
+    return getOrCreate(this.#facts, factName, () => ({})) as CachedFact<T>
   }
 }
 
-async function refresh<T>(fact: CachedFact<T>, question: () => Promise<T>, now: Date): Promise<QueryResult<T>> {
-  const result = await captureQueryResultOrError(question)
+async function refresh<T>(fact: CachedFact<T>, fetchFact: () => Promise<T>, now: Date): Promise<QueryResult<T>> {
+  const result = await captureQueryResultOrError(fetchFact)
   fact.inFlight = undefined
   fact.failure = 'trouble' in result ? result : undefined
   if ('value' in result) fact.last = { value: result.value, at: now }
@@ -97,10 +97,10 @@ const loginErrors = [
 const replacedMachineErrors = [HostKeyChangedError, EmptyMasterError, OtherClusterIdError]
 
 export async function captureQueryResultOrError<T>(
-  question: () => Promise<T>,
+  fetchFact: () => Promise<T>,
 ): Promise<{ readonly value: T } | QueryFailure<never>> {
   try {
-    return { value: await question() }
+    return { value: await fetchFact() }
   } catch (error) {
     const lacksQuorum = error instanceof AwaitingQuorumError
     return {
@@ -114,13 +114,13 @@ export async function captureQueryResultOrError<T>(
         isSilent: true,
       }),
       ...(error instanceof NodeError && loginErrors.some(kind => error instanceof kind) && { noLogin: error.next }),
-      ...(replacedMachineErrors.some(kind => error instanceof kind) && { isReplaced: true }),
+      ...(replacedMachineErrors.some(errorClass => error instanceof errorClass) && { isReplaced: true }),
     }
   }
 }
 
-export const mapQueryResult = <T, S>(result: QueryResult<T>, map: (value: T) => S): QueryResult<S> =>
-  'value' in result ? { value: map(result.value) } : mapQueryFailure(result, map)
+export const mapQueryResult = <T, S>(result: QueryResult<T>, mapValue: (value: T) => S): QueryResult<S> =>
+  'value' in result ? { value: mapValue(result.value) } : mapQueryFailure(result, mapValue)
 
 export const mapQueryFailure = <T, S>({ last, ...failure }: QueryFailure<T>, map: (value: T) => S): QueryFailure<S> =>
   last ? { ...failure, last: { value: map(last.value), at: last.at } } : failure

@@ -27,33 +27,33 @@ interface ExplainedResults {
 export async function runChecksWithDiagnosis(
   ctx: ClusterContext,
   selectedChecks: readonly HealthCheck[],
-  run: (checks: readonly HealthCheck[]) => Promise<readonly HealthCheckResult[]>,
+  executeChecks: (checks: readonly HealthCheck[]) => Promise<readonly HealthCheckResult[]>,
 ): Promise<ExplainedResults> {
   let search: Promise<readonly DiagnosedCause[]> | undefined
-  const begin = () => {
+  const startDiagnosis = () => {
     search ??= import('./find-causes.ts').then(status => status.findCausesWithoutBackups(ctx, { findsChanges: false }))
   }
   const watchCheck = (check: HealthCheck): HealthCheck => ({
     ...check,
-    ask(dataSource, limit) {
-      const finding = check.ask(dataSource, limit)
-      if (isDiagnosedCheck(check.id)) finding.then(({ well }) => well || begin(), begin)
-      return finding
+    ask(dataSource, checkLimit) {
+      const pendingFinding = check.ask(dataSource, checkLimit)
+      if (isDiagnosedCheck(check.id)) pendingFinding.then(({ well }) => well || startDiagnosis(), startDiagnosis)
+      return pendingFinding
     },
   })
-  const checks = await run(selectedChecks.map(watchCheck))
-  if ([...(ctx.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) begin()
-  const hasFailed = checks.some(({ id, healthy }) => !healthy && isDiagnosedCheck(id))
+  const checkResults = await executeChecks(selectedChecks.map(watchCheck))
+  if ([...(ctx.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) startDiagnosis()
+  const hasDiagnosableFailure = checkResults.some(({ id, healthy }) => !healthy && isDiagnosedCheck(id))
   // Drop the catch-all for unexplained symptoms: the failed checks describe those better.
   const causes = ((await search) ?? []).filter(({ id }) =>
-    hasFailed ? id !== unexplainedCauseId : fullDiskCauseIds.includes(id),
+    hasDiagnosableFailure ? id !== unexplainedCauseId : fullDiskCauseIds.includes(id),
   )
-  return { causes, checks: checks.map(check => addCause(check, causes)) }
+  return { causes, checks: checkResults.map(checkResult => addCause(checkResult, causes)) }
 }
 
-function addCause(check: HealthCheckResult, causes: readonly DiagnosedCause[]): HealthCheckResult {
-  const cause = findCauseOfCheck(check.id, causes)
-  return cause && !check.healthy ? { ...check, cause: cause.id } : check
+function addCause(checkResult: HealthCheckResult, causes: readonly DiagnosedCause[]): HealthCheckResult {
+  const cause = findCauseOfCheck(checkResult.id, causes)
+  return cause && !checkResult.healthy ? { ...checkResult, cause: cause.id } : checkResult
 }
 
 /**
@@ -61,15 +61,15 @@ function addCause(check: HealthCheckResult, causes: readonly DiagnosedCause[]): 
  * code, because the cluster is healthy.
  */
 export async function findUnnoticedLossAndBackupFailures(ctx: ClusterContext): Promise<readonly DiagnosedCause[]> {
-  const [lostZnodes, losses, nightly] = await Promise.all([
+  const [znodeLossCauses, backupLossCauses, schedule] = await Promise.all([
     findZnodeLoss(ctx).catch(() => []),
     findAndDescribeLostBackups(ctx),
     getLocalScheduleStatus(ctx.file.cluster.name).catch(() => undefined),
   ])
   return [
-    ...toDiagnosedCauses(znodesLostCauseId, lostZnodes),
-    ...toDiagnosedCauses(backupLostRule.id, losses),
-    ...toDiagnosedCauses(backupScheduleBrokenRule.id, describeBackupScheduleProblem(nightly)),
+    ...toDiagnosedCauses(znodesLostCauseId, znodeLossCauses),
+    ...toDiagnosedCauses(backupLostRule.id, backupLossCauses),
+    ...toDiagnosedCauses(backupScheduleBrokenRule.id, describeBackupScheduleProblem(schedule)),
   ]
 }
 

@@ -61,12 +61,12 @@ export async function runCheckCommand(
   const { name, all, format, colours } = flags
   const configPromise = loadConfig(flags)
   // Report an unknown check name before a missing cluster file.
-  const kind = (await configPromise.catch(() => undefined))?.kind
-  const chosenChecks = selectHealthChecks(name, all, flags.since !== undefined, kind)
-  const hasBasics = chosenChecks.some(({ isBasic }) => isBasic)
+  const clusterKind = (await configPromise.catch(() => undefined))?.kind
+  const chosenChecks = selectHealthChecks(name, all, flags.since !== undefined, clusterKind)
+  const hasBasicChecks = chosenChecks.some(({ isBasic }) => isBasic)
   // A basic check that is run by name fails at any severity, because scripts wait with `until dcosctl check
   // one-version`.
-  const failOn = flags.failOn ?? (name !== undefined && hasBasics ? 'note' : 'error')
+  const failOn = flags.failOn ?? (name !== undefined && hasBasicChecks ? 'note' : 'error')
   return withClusterFromFile(await configPromise, async baseCtx => {
     const ctx = all ? baseCtx : withoutLoginRetries(baseCtx)
     const { cluster } = ctx.file
@@ -76,31 +76,31 @@ export async function runCheckCommand(
     const { history, gauges } =
       all && format === 'prometheus' ? await strategy.withGauges(savedHistory) : { history: savedHistory, gauges: [] }
     const selected = history.past.length > 0 || !all ? chosenChecks : chosenChecks.filter(({ overTime }) => !overTime)
-    const run = (checks: readonly HealthCheck[]) =>
+    const executeChecks = (checks: readonly HealthCheck[]) =>
       runHealthChecks(ctx, checks, history, all ? waitBeforeRecheck : undefined)
-    if (name === undefined && hasBasics) startAgentLoginsInBackground(ctx)
-    const looksForCauses = name === undefined && hasBasics && format === 'text'
-    const silentFailures =
-      name === undefined && hasBasics && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
+    if (name === undefined && hasBasicChecks) startAgentLoginsInBackground(ctx)
+    const looksForCauses = name === undefined && hasBasicChecks && format === 'text'
+    const pendingUnnoticed =
+      name === undefined && hasBasicChecks && !all && format === 'text' ? findUnnoticedLossAndBackupFailures(ctx) : []
     const { checks, causes } = looksForCauses
-      ? await runChecksWithDiagnosis(ctx, selected, run)
-      : { checks: await run(selected), causes: [] }
+      ? await runChecksWithDiagnosis(ctx, selected, executeChecks)
+      : { checks: await executeChecks(selected), causes: [] }
     if (flags.record) await recordFreeSpace(ctx, [...ctx.nodes.keys()], process.env)
 
-    const unexplained = checks.filter(({ cause }) => cause === undefined)
-    const [suggestions, reason] = await strategy.explainFailures(ctx, unexplained)
-    const error = failedChecksError(cluster.name, checks, failOn, suggestions, reason, causes)
+    const checksWithoutCause = checks.filter(({ cause }) => cause === undefined)
+    const [suggestions, failureReason] = await strategy.explainFailures(ctx, checksWithoutCause)
+    const error = failedChecksError(cluster.name, checks, failOn, suggestions, failureReason, causes)
     // If checks failed, wait only a second for the backup store.
-    const silent = await (error ? Promise.race([silentFailures, pause(1000, [], { ref: false })]) : silentFailures)
-    const warnings = all || error ? [] : await strategy.formatWarnings(checks, failOn)
+    const silent = await (error ? Promise.race([pendingUnnoticed, pause(1000, [], { ref: false })]) : pendingUnnoticed)
+    const warningLines = all || error ? [] : await strategy.formatWarnings(checks, failOn)
     // The table would only repeat the cause, and push it off a terminal.
-    const isExplained =
+    const hidesCheckTable =
       process.stdout.isTTY &&
       !isVerbose() &&
       error !== undefined &&
       causes.length > 0 &&
       checks.every(({ healthy, severity, cause }) => healthy || cause || !isSeverityAtLeast(severity, failOn))
-    const pages = {
+    const rendererByFormat = {
       prometheus: () => formatChecksAsPrometheus(cluster, checks, gauges),
       junit: () => formatChecksAsJunit(cluster.name, checks, failOn),
       text: () =>
@@ -108,17 +108,17 @@ export async function runCheckCommand(
           ...formatCauseSection([...causes, ...silent]),
           all
             ? formatFailedChecksPage(checks, failOn, colours)
-            : isExplained
+            : hidesCheckTable
               ? 'To see each check, add --verbose.'
               : formatCheckTable(checks, colours),
-          ...warnings,
+          ...warningLines,
           ...(silent.length > 0
             ? ['', 'About backups, try this:', ...formatBulletPoints(listSuggestedCommandsForCauses(silent))]
             : []),
         ].join('\n'),
     }
     return {
-      text: pages[format](),
+      text: rendererByFormat[format](),
       json: toCheckCommandJson(cluster, error === undefined, checks, [...causes, ...silent]),
       error,
     }
@@ -135,20 +135,20 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
       '--before takes no name of a check and no --format.',
       suggest`for a script:  dcosctl check --before upgrade --json`,
     )
-  const preflight = await import('../runs/before-upgrade.ts')
+  const preflightModule = await import('../runs/before-upgrade.ts')
   return withCluster(flags, ctx => {
     assertClusterHasFeature(ctx.file, 'dcos', '--before upgrade')
-    return preflight.reportWhetherUpgradeCanStart(ctx, flags.scriptUrl)
+    return preflightModule.reportWhetherUpgradeCanStart(ctx, flags.scriptUrl)
   })
 }
 
 /** Returns a context that never waits twice for an unreachable node. Use it only for a single pass of checks. */
 export function withoutLoginRetries(ctx: ClusterContext): ClusterContext {
-  const failures = new Map<string, NodeUnreachableError>()
-  const host: ClusterContext['hosts']['host'] = async name => {
-    if (failures.has(name)) throw failures.get(name)
-    return ctx.hosts.host(name).catch((error: unknown) => {
-      if (error instanceof NodeUnreachableError) failures.set(name, error)
+  const errorByNode = new Map<string, NodeUnreachableError>()
+  const host: ClusterContext['hosts']['host'] = async nodeName => {
+    if (errorByNode.has(nodeName)) throw errorByNode.get(nodeName)
+    return ctx.hosts.host(nodeName).catch((error: unknown) => {
+      if (error instanceof NodeUnreachableError) errorByNode.set(nodeName, error)
       throw error
     })
   }
@@ -162,20 +162,20 @@ const defaultPeriod = '24h'
  * @throws DcosctlError USAGE for an invalid duration, REFUSED if there is nothing to compare with
  */
 export async function loadCheckHistory(
-  cluster: string,
+  clusterName: string,
   { since, record }: { readonly since?: string | undefined; readonly record: boolean },
   environment: StateFolderEnvironment,
 ): Promise<CheckHistory> {
   const periodSeconds = parseDuration(since ?? defaultPeriod)
   if (!periodSeconds) throw usageError(`${since} is not a duration such as 90m, 24h or 7d.`)
-  const past = await metricsHistoryFile.read(environment, cluster)
+  const past = await metricsHistoryFile.read(environment, clusterName)
   if (since !== undefined && !record && past.length === 0)
     throw refusedError(
-      `No numbers of ${cluster} were recorded on this host yet, so there is nothing to compare with.`,
+      `No numbers of ${clusterName} were recorded on this host yet, so there is nothing to compare with.`,
       suggest`nightly backups record them:  dcosctl backup schedule --help`,
       suggest`or record them now, and compare later:  dcosctl check --record`,
     )
-  const saveMetrics = async (sources: HealthCheckDataSource) =>
-    metricsHistoryFile.record(environment, cluster, await takeMetricsReading(sources))
+  const saveMetrics = async (dataSource: HealthCheckDataSource) =>
+    metricsHistoryFile.record(environment, clusterName, await takeMetricsReading(dataSource))
   return { past, periodSeconds, ...(record ? { saveMetrics } : {}) }
 }

@@ -20,31 +20,31 @@ export const runHealthChecks: typeof askHealthChecks = async (ctx, ...args) => {
  * @throws DcosctlError USAGE if no check has that name.
  */
 export function selectHealthChecks(
-  name: string | undefined,
+  checkId: string | undefined,
   includeAll: boolean,
-  overTime = false,
-  kind?: ClusterFile['kind'],
+  wantsTrendChecks = false,
+  clusterKind?: ClusterFile['kind'],
 ): readonly HealthCheck[] {
-  const healthChecks = getHealthChecksForClusterKind(kind)
-  if (name === undefined && overTime && !includeAll) return healthChecks.filter(check => check.overTime)
-  if (name === undefined) return healthChecks.filter(({ isBasic, onRequest }) => (includeAll ? !onRequest : isBasic))
-  assertKnownChecks([name], healthChecks)
-  return healthChecks.filter(({ id }) => id === name)
+  const healthChecks = getHealthChecksForClusterKind(clusterKind)
+  if (checkId === undefined && wantsTrendChecks && !includeAll) return healthChecks.filter(check => check.overTime)
+  if (checkId === undefined) return healthChecks.filter(({ isBasic, onRequest }) => (includeAll ? !onRequest : isBasic))
+  assertKnownChecks([checkId], healthChecks)
+  return healthChecks.filter(({ id }) => id === checkId)
 }
 
-function assertLimitsApply(names: readonly string[], healthChecks: readonly HealthCheck[]): void {
-  assertKnownChecks(names, healthChecks)
+function assertLimitsApply(limitedCheckIds: readonly string[], healthChecks: readonly HealthCheck[]): void {
+  assertKnownChecks(limitedCheckIds, healthChecks)
   const idsWithLimit = healthChecks.flatMap(({ id, limit }) => (limit ? [id] : []))
-  const invalidName = names.find(name => !idsWithLimit.includes(name))
-  if (invalidName === undefined) return
+  const idWithoutLimit = limitedCheckIds.find(checkId => !idsWithLimit.includes(checkId))
+  if (idWithoutLimit === undefined) return
   throw usageError(
-    `The cluster file sets a limit for ${invalidName} under checks.limits, but that check has none.`,
+    `The cluster file sets a limit for ${idWithoutLimit} under checks.limits, but that check has none.`,
     `remove it; these have one: ${idsWithLimit.join(', ')}`,
   )
 }
 
-function assertKnownChecks(names: readonly string[], healthChecks: readonly HealthCheck[]): void {
-  const unknownName = names.find(name => !healthChecks.some(({ id }) => id === name))
-  if (unknownName === undefined) return
-  throw usageError(`There is no check named ${unknownName}.`, `one of: ${healthChecks.map(({ id }) => id).join(', ')}`)
+function assertKnownChecks(checkIds: readonly string[], healthChecks: readonly HealthCheck[]): void {
+  const unknownId = checkIds.find(checkId => !healthChecks.some(({ id }) => id === checkId))
+  if (unknownId === undefined) return
+  throw usageError(`There is no check named ${unknownId}.`, `one of: ${healthChecks.map(({ id }) => id).join(', ')}`)
 }

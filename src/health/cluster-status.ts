@@ -119,8 +119,8 @@ export interface DiagnosedCause {
 }
 
 /** True if a ZooKeeper server takes writes on its own, although it should be one of several. */
-export const isStandaloneAmongOthers = (mode: QueryResult<string>, members: readonly unknown[]): boolean =>
-  members.length > 1 && getQueryValueIfAnswered(mode) === 'standalone'
+export const isStandaloneAmongOthers = (modeResult: QueryResult<string>, members: readonly unknown[]): boolean =>
+  members.length > 1 && getQueryValueIfAnswered(modeResult) === 'standalone'
 
 export const activeRunCauseId = 'run'
 export const unexplainedCauseId = 'unexplained'

@@ -40,25 +40,25 @@ interface CompletedDiagnosis {
 /** Starts the health checks, and returns the function that diagnoses the evidence once it is collected. */
 export function startChecksForDiagnosis<E extends HostEvidence>(
   ctx: ClusterContext,
-  query: Query,
+  queryFact: Query,
   diagnose: (evidence: E) => readonly DiagnosedCause[],
   { checks: checkMode, findsChanges }: StatusOptions,
 ): (evidence: E) => Promise<CompletedDiagnosis> {
-  const checksPromise = checkMode && query('checks', () => runBasicChecks(ctx, checkMode), shortMaxAgeMs)
+  const checksPromise = checkMode && queryFact('checks', () => runBasicChecks(ctx, checkMode), shortMaxAgeMs)
   return async evidence => {
     const initialCauses = diagnose(evidence)
     // Beside a broken service, checks add nothing, and may take long.
     const isExplained = initialCauses.some(({ id, explains }) => explains.length > 0 && id !== unexplainedCauseId)
-    const checks = checkMode === 'repeated' || !(isExplained || evidence.run) ? await checksPromise : undefined
-    const baseCauses = checks
-      ? diagnose({ ...evidence, failedChecks: getQueryValueIfAnswered(checks)?.failed })
+    const checksResult = checkMode === 'repeated' || !(isExplained || evidence.run) ? await checksPromise : undefined
+    const baseCauses = checksResult
+      ? diagnose({ ...evidence, failedChecks: getQueryValueIfAnswered(checksResult)?.failed })
       : initialCauses
-    const causes = findsChanges ? await addChangesAndErrors(ctx, query, baseCauses, evidence) : baseCauses
-    if (checkMode !== 'repeated' || !checks) return { causes }
+    const causes = findsChanges ? await addChangesAndErrors(ctx, queryFact, baseCauses, evidence) : baseCauses
+    if (checkMode !== 'repeated' || !checksResult) return { causes }
     return {
       causes,
-      checks: mapQueryResult(checks, ({ failed, ...summary }) => ({
-        ...summary,
+      checks: mapQueryResult(checksResult, ({ failed, ...checksSummary }) => ({
+        ...checksSummary,
         failed: failed.map(({ id, saw, unknown }) => ({ id, saw, ...(unknown && { unknown }) })),
       })),
     }
@@ -88,10 +88,10 @@ async function addChangesAndErrors(
   const answering = listInspectedNodes(evidence).flatMap(({ node }) =>
     evidence.masters.some(({ name }) => name === node) ? [node] : [],
   )
-  const [changes = [], errors = []] = await Promise.all([
+  const [changes = [], logErrors = []] = await Promise.all([
     query('changes', () => findChangesOfSickNodes(ctx, causes, answering), shortMaxAgeMs).then(getQueryValueIfAnswered),
     query('errors', () => findRecentErrors(ctx, causes, answering), shortMaxAgeMs).then(getQueryValueIfAnswered),
   ])
   // Behind a new firewall rule, the logs only repeat that connections fail, and would push the remedy off the screen.
-  return addRecentErrorsToCauses(addChangesToCauses(causes, changes), hasNewBlockingRule(changes) ? [] : errors)
+  return addRecentErrorsToCauses(addChangesToCauses(causes, changes), hasNewBlockingRule(changes) ? [] : logErrors)
 }

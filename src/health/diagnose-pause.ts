@@ -16,15 +16,15 @@ const timeoutMs = 45_000
 /** Returns undefined if no failing service is found in time. Call it only when the run has stopped using `ctx`. */
 export async function diagnosePausedRun(ctx: ClusterContext): Promise<PauseDiagnosis | undefined> {
   invalidateRequestCache(ctx)
-  const search = findCausesWithoutBackups(ctx, { findsChanges: true })
-  const timedSearch = withTimeLimit(timeoutMs, search, () => new OperationError('no answer')).catch(() => [])
+  const pendingCauses = findCausesWithoutBackups(ctx, { findsChanges: true })
+  const timedSearch = withTimeLimit(timeoutMs, pendingCauses, () => new OperationError('no answer')).catch(() => [])
   const allCauses = await withWaitIndicator('the diagnosis of', ctx.file.cluster.name, timedSearch)
-  const run = allCauses.find(({ id }) => id === activeRunCauseId)
-  const causes = allCauses.filter(cause => explainsFailure(cause) && cause.id !== stepStillRunningRule.id)
+  const runCause = allCauses.find(({ id }) => id === activeRunCauseId)
+  const failureCauses = allCauses.filter(cause => explainsFailure(cause) && cause.id !== stepStillRunningRule.id)
   // Without the lock's answer, the diagnosis did not know what the run has stopped on purpose.
-  if (!run || causes.length === 0) return undefined
+  if (!runCause || failureCauses.length === 0) return undefined
   return {
-    lines: formatCauseLines(causes, Number.POSITIVE_INFINITY),
-    suggestions: listSuggestedCommandsForCauses([...causes, { ...run, next: [] }]),
+    lines: formatCauseLines(failureCauses, Number.POSITIVE_INFINITY),
+    suggestions: listSuggestedCommandsForCauses([...failureCauses, { ...runCause, next: [] }]),
   }
 }

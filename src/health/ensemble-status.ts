@@ -44,10 +44,10 @@ export async function getEnsembleStatus(
         query(`evidence ${name}`, () => collectNodeEvidence(ctx, name), shortMaxAgeMs),
     })
   // Each member is asked separately, so that a hung one doesn't hide the others.
-  const querySteps = (name: string) => query(`steps ${name}`, () => findRunningSteps(ctx, [name]), shortMaxAgeMs)
+  const queryRunningSteps = (name: string) => query(`steps ${name}`, () => findRunningSteps(ctx, [name]), shortMaxAgeMs)
   const { rows, steps, compared, lock, backup, stores, nightly } = await awaitFields({
     rows: Promise.all(ctx.file.masters.map(queryMember)),
-    steps: Promise.all(listMembersThatRunSteps(ctx).map(querySteps)),
+    steps: Promise.all(listMembersThatRunSteps(ctx).map(queryRunningSteps)),
     ...queryCommonFacts(ctx, query, Promise.resolve([])),
   })
   const liveServers = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
@@ -60,11 +60,11 @@ export async function getEnsembleStatus(
     comparison: compared,
     run,
     activeRun: followed,
-    steps: steps.flatMap(answer => getQueryValueIfAnswered(answer)?.steps ?? []),
+    steps: steps.flatMap(stepsResult => getQueryValueIfAnswered(stepsResult)?.steps ?? []),
     now,
   })
-  const upkeep = [
-    ...listStoreProblems(stores).flatMap(problem => problem.next),
+  const backupSuggestions = [
+    ...listStoreProblems(stores).flatMap(storeProblem => storeProblem.next),
     ...(getQueryValueIfAnswered(nightly)?.next ?? []),
   ]
   return {
@@ -75,14 +75,14 @@ export async function getEnsembleStatus(
       address,
       server: mapQueryResult(server, ({ mode, zxid, version = null }) => ({ mode, zxid: formatHex(zxid), version })),
     })),
-    lock: mapQueryResult(lock, holder => holder?.says ?? null),
+    lock: mapQueryResult(lock, lockHolder => lockHolder?.says ?? null),
     backup,
     stores,
     nightly,
     ...diagnosis,
     next: [
       ...listSuggestedCommandsForCauses(diagnosis.causes),
-      ...(liveServers.length === rows.length && !run ? upkeep : []),
+      ...(liveServers.length === rows.length && !run ? backupSuggestions : []),
     ],
   }
 }

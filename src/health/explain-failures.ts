@@ -20,22 +20,22 @@ import type { HealthCheckResult } from './health-check.ts'
  */
 export async function suggestZookeeperRebuild(
   ctx: ClusterContext,
-  checks: readonly HealthCheckResult[],
+  checkResults: readonly HealthCheckResult[],
 ): Promise<readonly Suggestion[]> {
-  const isAbout = ({ id, healthy }: HealthCheckResult) =>
+  const isZookeeperFailure = ({ id, healthy }: HealthCheckResult) =>
     !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
-  if (!checks.some(isAbout)) return []
+  if (!checkResults.some(isZookeeperFailure)) return []
   const stateQueries = listMasterNames(ctx).map(async name => {
-    const state = await ignoreMissing(fetchZookeeperState(ctx, name), provesServiceDown)
-    return { name, mode: state?.mode }
+    const serverState = await ignoreMissing(fetchZookeeperState(ctx, name), provesServiceDown)
+    return { name, mode: serverState?.mode }
   })
   // Suggest nothing if a server can't be queried, because it may be healthy.
   const node = await Promise.all(stateQueries).then(findOnlyMemberOutOfQuorum, () => undefined)
-  const isReached = node !== undefined && (await fetchNodeStatus(ctx, node).catch(() => undefined))
-  if (!isReached || (await isWaitingForQuorum(ctx, node)) || (await suggestDiskOrClockFix(ctx, node))) return []
+  const nodeStatus = node !== undefined && (await fetchNodeStatus(ctx, node).catch(() => undefined))
+  if (!nodeStatus || (await isWaitingForQuorum(ctx, node)) || (await suggestDiskOrClockFix(ctx, node))) return []
   // Ignore errors reading the lock: the restore checks it again.
-  const lock = await findLockHolder(ctx).catch(() => undefined)
-  return [formatRebuildSuggestion(node, lock !== undefined)]
+  const lockHolder = await findLockHolder(ctx).catch(() => undefined)
+  return [formatRebuildSuggestion(node, lockHolder !== undefined)]
 }
 
 /**
@@ -50,13 +50,13 @@ const formatRebuildSuggestion = (node: NodeName, isLocked: boolean): Suggestion 
  */
 export async function explainStrictModeFailures(
   ctx: ClusterContext,
-  checks: readonly HealthCheckResult[],
+  checkResults: readonly HealthCheckResult[],
 ): Promise<string | undefined> {
-  if (checks.every(({ healthy }) => healthy)) return undefined
+  if (checkResults.every(({ healthy }) => healthy)) return undefined
   const isStrict = await queryNodesUntilOneAnswers(listMasterNames(ctx), async master => {
     const host = await ctx.hosts.host(master)
-    const options = { purpose: 'checking for strict mode', runAs: 'root', timeoutMs: 10_000 } as const
-    return (await host.run(detectStrictModeScript, options)).exit === 0
+    const scriptOptions = { purpose: 'checking for strict mode', runAs: 'root', timeoutMs: 10_000 } as const
+    return (await host.run(detectStrictModeScript, scriptOptions)).exit === 0
   }).catch(() => false)
   return isStrict ? strictModeUnsupportedMessage : undefined
 }

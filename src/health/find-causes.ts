@@ -10,12 +10,12 @@ export async function findCausesWithoutBackups(
   ctx: ClusterContext,
   { findsChanges }: { readonly findsChanges: boolean },
 ): Promise<readonly DiagnosedCause[]> {
-  const withoutStore = {
+  const contextWithoutStore = {
     ...ctx,
     file: { ...ctx.file, store: undefined },
     store: () => Promise.reject(new OperationError('it was not asked')),
   }
   const { collect } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
-  const { json } = await collect(withoutStore, new Date(), { findsChanges })
+  const { json } = await collect(contextWithoutStore, new Date(), { findsChanges })
   return json.causes.filter(cause => !backupCauseRules.some(({ id }) => id === cause.id))
 }

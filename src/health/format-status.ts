@@ -45,10 +45,10 @@ export function formatMasterQueryFailures(
       const problem = answer.trouble + formatCauseSuffix(cause?.id)
       timeByProblem.set(problem, Math.max(timeByProblem.get(problem) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
     }
-    return [...timeByProblem].map(([problem, answeredAt]) =>
-      answeredAt === undefined
-        ? `${name}: ${problem}`
-        : `${name}: ${problem} (last answer ${formatRoughDuration((now.getTime() - answeredAt) / 1000)} ago)`,
+    return [...timeByProblem].map(([problemText, lastAnswerMs]) =>
+      lastAnswerMs === undefined
+        ? `${name}: ${problemText}`
+        : `${name}: ${problemText} (last answer ${formatRoughDuration((now.getTime() - lastAnswerMs) / 1000)} ago)`,
     )
   })
 }
@@ -60,31 +60,31 @@ export function formatMasterQueryFailures(
 export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
   function count<T>(answers: readonly QueryResult<T>[], takesPart: (role: T) => boolean, leads: (role: T) => boolean) {
     const roles = answers.flatMap(answer => ('value' in answer && takesPart(answer.value) ? [answer.value] : []))
-    const unknownCount = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
+    const unknownCount = answers.filter(roleResult => 'trouble' in roleResult && !roleResult.isDown).length
     const hasQuorum = roles.length > masters.length / 2 && roles.some(leads)
     const mayHave = unknownCount > 0 && roles.length + unknownCount > masters.length / 2
     const problemText = roles.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
     return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknownCount} unknown` : problemText}`
   }
-  const zookeeper = count(
+  const zookeeperText = count(
     masters.map(master => master.zookeeper),
     value => !isStandaloneAmongOthers({ value }, masters),
     isLeaderMode,
   )
-  const mesos = count(
+  const mesosText = count(
     masters.map(master => master.mesos),
-    state => !isNotRecovered(state),
-    state => state === 'leading',
+    mesosState => !isNotRecovered(mesosState),
+    mesosState => mesosState === 'leading',
   )
-  return [`ZooKeeper ${zookeeper}; Mesos ${mesos}`]
+  return [`ZooKeeper ${zookeeperText}; Mesos ${mesosText}`]
 }
 
-export function formatAgentsSummary(agents: AgentsSummary): StatusParagraphs {
-  const { active, inactive, deactivated, unreachable, mesos, used } = agents
-  const { missing = [], inMaintenance = [], refused = [] } = agents
+export function formatAgentsSummary(agentsSummary: AgentsSummary): StatusParagraphs {
+  const { active, inactive, deactivated, unreachable, mesos, used } = agentsSummary
+  const { missing = [], inMaintenance = [], refused = [] } = agentsSummary
   const inactiveText = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
-  const versions = Object.entries(mesos).map(([version, count]) => `${count} run Mesos ${version}`)
-  const versionsText = versions.length > 1 ? formatShortList(versions) : ''
+  const versionCountTexts = Object.entries(mesos).map(([mesosVersion, count]) => `${count} run Mesos ${mesosVersion}`)
+  const versionsText = versionCountTexts.length > 1 ? formatShortList(versionCountTexts) : ''
   const parts = [
     `${active} active${inactiveText}`,
     missing.length > 0 ? `not in Mesos: ${formatShortList(missing)}` : '',
@@ -104,10 +104,10 @@ const formatUsage = ({ cpus, memory, disk }: AgentsSummary['used']): string =>
 
 export function formatAppsSummary({ all, pods, unhealthy, deploying }: AppsSummary): StatusParagraphs {
   const both = pods > 0 ? `${all} and ${formatCount(pods, 'pod')}` : all
-  const health = unhealthy.length > 0 ? `${both}, unhealthy: ${formatShortList(unhealthy)}` : `${both}, all healthy`
+  const healthText = unhealthy.length > 0 ? `${both}, unhealthy: ${formatShortList(unhealthy)}` : `${both}, all healthy`
   const { deployments, apps } = deploying
-  if (deployments === 0) return [health]
-  return [`${health}; ${formatCount(deployments, 'deployment')} in progress: ${formatShortList(apps)}`]
+  if (deployments === 0) return [healthText]
+  return [`${healthText}; ${formatCount(deployments, 'deployment')} in progress: ${formatShortList(apps)}`]
 }
 
 export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, now: Date): StatusParagraphs {
@@ -123,13 +123,13 @@ export function formatChecksSummary({ at, all, failed }: HealthChecksSummary, no
  * for the failure.
  */
 export function formatQueryResult<T>(
-  value: QueryResult<T>,
+  queryResult: QueryResult<T>,
   formatValue: (value: T) => StatusParagraphs,
   now: Date,
 ): StatusParagraphs {
-  if ('value' in value) return formatValue(value.value)
-  const { trouble, last } = value
+  if ('value' in queryResult) return formatValue(queryResult.value)
+  const { trouble, last } = queryResult
   if (!last) return [`? ${trouble}`]
-  const age = formatRoughDuration((now.getTime() - last.at.getTime()) / 1000)
-  return [...formatValue(last.value), `This is ${age} old: ${trouble}`]
+  const ageText = formatRoughDuration((now.getTime() - last.at.getTime()) / 1000)
+  return [...formatValue(last.value), `This is ${ageText} old: ${trouble}`]
 }

@@ -61,23 +61,23 @@ export function createHealthCheckDataSource(
   { past, periodSeconds }: PastMetricsReadings,
 ) {
   const masters = listMasterNames(ctx)
-  const leader = memoize(() => getMesosLeaderClient(ctx))
-  const marathon = memoize(async () => (await findMarathonLeader(ctx)).marathon)
-  const masterQuery = <T>(query: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, query))
+  const getMesosLeader = memoize(() => getMesosLeaderClient(ctx))
+  const getMarathon = memoize(async () => (await findMarathonLeader(ctx)).marathon)
+  const buildMasterQuery = <T>(query: (master: NodeName) => Promise<T>) => memoize(() => queryEach(masters, query))
   /** Each master's clock, memory, disks and journal. */
-  const masterHosts = masterQuery(master => fetchHostFacts(ctx, master))
+  const masterHosts = buildMasterQuery(master => fetchHostFacts(ctx, master))
   /** The sample of active agents to log in to; `rest` describes the agents that are skipped. */
-  const sample = memoize(async () => {
-    const { agents, drained: _, ...rest } = await sampleAgents(ctx)
-    return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...rest }
+  const getAgentSample = memoize(async () => {
+    const { agents, drained: _, ...skippedInfo } = await sampleAgents(ctx)
+    return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...skippedInfo }
   })
-  const servers = masterQuery(master => fetchZookeeperState(ctx, master))
+  const servers = buildMasterQuery(master => fetchZookeeperState(ctx, master))
   /** Asks only the servers that serve, so that no check waits for a session. */
   async function readLock(): Promise<LockState> {
-    if (!(await servers()).some(answer => 'value' in answer)) throw new OperationError('no server serves')
+    if (!(await servers()).some(serverAnswer => 'value' in serverAnswer)) throw new OperationError('no server serves')
     return readLockFromFirstServingMember(ctx)
   }
-  const catalog = memoize(() => getBackupCatalog(ctx))
+  const getCatalog = memoize(() => getBackupCatalog(ctx))
   const runGateCheck = <A extends ClusterCheck['ask']>(check: Extract<ClusterCheck, { ask: A }>) =>
     clusterGateChecks[check.ask](check, ctx, signal)
   return {
@@ -88,60 +88,60 @@ export function createHealthCheckDataSource(
     /** The run that holds the lock. */
     lockHolder: memoize(() => findLockHolder(ctx, readLock)),
     /** Each member's settings, process, disks and clock. Only for ensembles. */
-    memberHosts: masterQuery(async name => {
+    memberHosts: buildMasterQuery(async name => {
       const host = await ctx.hosts.host(name)
       const member = getEnsembleMember(ctx, name)
       const [setup, upkeep] = await Promise.all([inspectMemberHost(ctx, name), measureMemberDiskAndClock(host, member)])
       return { member, ...setup, ...upkeep }
     }),
     /** `mntr` of each master's ZooKeeper. */
-    zookeeper: masterQuery(master => fetchZookeeperMntrCounters(ctx, master)),
+    zookeeper: buildMasterQuery(master => fetchZookeeperMntrCounters(ctx, master)),
     /** `/metrics/snapshot` of each master's Mesos. */
-    mesos: masterQuery(master => fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))),
+    mesos: buildMasterQuery(master => fetchMasterMetrics(createNodeServiceHttpClient(ctx, master, 'mesos'))),
     /** How the agents' overlay subnets differ from the master's record. */
     overlay: () => compareOverlaySubnets(ctx, maxSampledAgents),
     /** Flags of the leading Mesos master. */
-    mesosFlags: memoize(async () => fetchMesosFlags(await leader())),
+    mesosFlags: memoize(async () => fetchMesosFlags(await getMesosLeader())),
     /** A summary of the agents and frameworks, from the leading Mesos master. */
-    mesosSummary: memoize(async () => fetchClusterSummary(await leader())),
+    mesosSummary: memoize(async () => fetchClusterSummary(await getMesosLeader())),
     /** Roles that a framework is subscribed to. */
-    rolesInUse: memoize(async () => fetchSubscribedRoles(await leader())),
+    rolesInUse: memoize(async () => fetchSubscribedRoles(await getMesosLeader())),
     masterHosts,
     /** What the masters and the sampled agents would find after an election. */
     election: memoize(() => surveyElection(ctx)),
     /** Host data of the masters and the sampled agents; `rest` describes the agents that are skipped. */
     nodeHosts: memoize(async () => {
-      const { active, ...rest } = await sample()
-      const hosts = await Promise.all([masterHosts(), queryEach(active, agent => fetchHostFacts(ctx, agent))])
-      return { hosts: hosts.flat(), ...rest }
+      const { active, ...skippedInfo } = await getAgentSample()
+      const hostAnswers = await Promise.all([masterHosts(), queryEach(active, agent => fetchHostFacts(ctx, agent))])
+      return { hosts: hostAnswers.flat(), ...skippedInfo }
     }),
     /**
      * Returns, for each master and sampled agent, the reason why dcosctl could not run a step there as a systemd unit,
      * if any.
      */
     async stepProblems() {
-      const { active, ...rest } = await sample()
+      const { active, ...skippedInfo } = await getAgentSample()
       return {
         problems: await queryEach([...masters, ...active], node => findWhyNodeCannotRunSteps(ctx, node)),
-        ...rest,
+        ...skippedInfo,
       }
     },
     /** What the masters and the sampled agents would find at their next boot. */
     async bootFacts() {
-      const [agents] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', sample }])
-      const { active, ...rest } = (await agents?.sample()) ?? { active: [], rest: undefined }
-      return { hosts: await queryEach([...masters, ...active], node => fetchBootFacts(ctx, node)), ...rest }
+      const [agentSampler] = keepItemsSupportedByCluster(ctx.file, [{ needs: 'mesos', sample: getAgentSample }])
+      const { active, ...skippedInfo } = (await agentSampler?.sample()) ?? { active: [], rest: undefined }
+      return { hosts: await queryEach([...masters, ...active], node => fetchBootFacts(ctx, node)), ...skippedInfo }
     },
     /** The expiry date of Admin Router's certificate on each master, or why it has none. */
-    certificates: masterQuery(master => readAdminRouterCertExpiry(ctx, master)),
-    apps: memoize(async () => fetchAppStatuses(await marathon())),
-    deployments: memoize(async () => fetchDeployments(await marathon())),
-    queued: memoize(async () => fetchLaunchQueue(await marathon())),
+    certificates: buildMasterQuery(master => readAdminRouterCertExpiry(ctx, master)),
+    apps: memoize(async () => fetchAppStatuses(await getMarathon())),
+    deployments: memoize(async () => fetchDeployments(await getMarathon())),
+    queued: memoize(async () => fetchLaunchQueue(await getMarathon())),
     /** The newest backup, preferably a good one, followed by earlier ones to compare it with. */
-    newestBackups: memoize(async () => newestBackups(await catalog())),
+    newestBackups: memoize(async () => newestBackups(await getCatalog())),
     /** Damaged backups that are newer than the newest good one. */
     damagedBackups: async () =>
-      (await findNewestGoodBackup(await catalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
+      (await findNewestGoodBackup(await getCatalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
     storeSafety: () => assessBackupStoreSafety(ctx),
     stores: memoize(() => getStoreHealthStatuses(ctx)),
     deletedBackupsHint: () => ctx.store().then(findVersionedBucketUndeleteHint, () => undefined),
@@ -149,8 +149,8 @@ export function createHealthCheckDataSource(
     /** Returns the masters where this host can reach the service without SSH or a login. */
     async mastersOpenWithoutLogin(service: keyof typeof readOnlyEndpoints) {
       const { port, path } = readOnlyEndpoints[service]
-      const openFlags = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
-      return masters.filter((_, index) => openFlags[index])
+      const portOpenFlags = await Promise.all(masters.map(master => isPortOpenWithoutLogin(ctx, master, port, path)))
+      return masters.filter((_, index) => portOpenFlags[index])
     },
     /** The time when the checks began, in epoch milliseconds. */
     now: Date.now(),
@@ -163,11 +163,11 @@ export function createHealthCheckDataSource(
 
 const queryEach = <T>(
   nodes: readonly NodeName[],
-  query: (node: NodeName) => Promise<T>,
+  queryNode: (node: NodeName) => Promise<T>,
 ): Promise<readonly PerNodeResult<T>[]> =>
   mapParallel(nodes, maxParallelNodes, async node => ({
     node,
-    ...(await captureQueryResultOrError(() => query(node))),
+    ...(await captureQueryResultOrError(() => queryNode(node))),
   }))
 
 /** Read-only endpoints, used to test whether a service is open to anybody. */
@@ -182,7 +182,7 @@ async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedB
   return lastBackup ? [lastBackup, ...(await findEarlierBackupsForShrinkCheck(catalog, lastBackup))] : []
 }
 
-function memoize<T>(query: () => Promise<T>): () => Promise<T> {
+function memoize<T>(fetchValue: () => Promise<T>): () => Promise<T> {
   let cachedResult: Promise<T> | undefined
-  return () => (cachedResult ??= query())
+  return () => (cachedResult ??= fetchValue())
 }

@@ -43,7 +43,7 @@ export interface HealthCheck {
   /** The default limit and its unit. `checks.limits` in the cluster file overrides it. */
   readonly limit?: { readonly usual: number; readonly unit: string }
   /** Runs the check. It must never report something as healthy that it could not measure. */
-  ask(cluster: HealthCheckDataSource, limit: number): Promise<HealthFinding>
+  ask(dataSource: HealthCheckDataSource, limit: number): Promise<HealthFinding>
 }
 
 /** The result of one check, as `check --json` prints it. Scripts rely on the field names. */
@@ -65,5 +65,5 @@ export interface HealthCheckResult extends Omit<CheckVerdict, 'well' | 'remedy'>
 
 export interface CheckHistory extends PastMetricsReadings {
   /** Saves or prints the metrics that the checks collected. */
-  readonly saveMetrics?: (sources: HealthCheckDataSource) => Promise<void>
+  readonly saveMetrics?: (dataSource: HealthCheckDataSource) => Promise<void>
 }

@@ -13,23 +13,23 @@ interface HostCheck extends Omit<HealthCheck, 'ask'> {
   readonly okText: string
   readonly wanted: string
   readonly remedy: Suggestion
-  findProblem(host: HostFacts, limit: number, now: number): NodeCheckProblem
+  findProblem(hostFacts: HostFacts, limit: number, nowMs: number): NodeCheckProblem
 }
 
 type HostsQuery = (
-  cluster: HealthCheckDataSource,
+  dataSource: HealthCheckDataSource,
 ) => Promise<{ readonly hosts: readonly PerNodeResult<HostFacts>[]; readonly rest?: string }>
 
 const defineHostCheck =
-  (hostsOf: HostsQuery) =>
-  ({ okText, wanted, remedy, findProblem, ...check }: HostCheck): HealthCheck => ({
-    ...check,
+  (fetchHosts: HostsQuery) =>
+  ({ okText, wanted, remedy, findProblem, ...checkFields }: HostCheck): HealthCheck => ({
+    ...checkFields,
     remedy,
-    async ask(cluster, limit) {
-      const { hosts, rest } = await hostsOf(cluster)
-      const messages = { saw: okText, wanted, remedy }
-      const finding = evaluateRespondingNodes(hosts, messages, runLoginCheckSuggestion, host =>
-        findProblem(host, limit, cluster.now),
+    async ask(dataSource, limit) {
+      const { hosts, rest } = await fetchHosts(dataSource)
+      const findingTexts = { saw: okText, wanted, remedy }
+      const finding = evaluateRespondingNodes(hosts, findingTexts, runLoginCheckSuggestion, hostFacts =>
+        findProblem(hostFacts, limit, dataSource.now),
       )
       return appendSkippedNote(finding, rest)
     },
@@ -55,12 +55,12 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
   async ask({ nodeHosts }) {
     const { hosts, rest } = await nodeHosts()
     const remedy = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
-    const messages = {
+    const findingTexts = {
       saw: `${hosts.length} of ${hosts.length} can be reached`,
       wanted: 'a login and sudo on every node',
       remedy,
     }
-    const finding = combineNodeAnswers(hosts, messages, () => undefined)
+    const finding = combineNodeAnswers(hosts, findingTexts, () => undefined)
     return appendSkippedNote(finding, rest)
   },
 }
@@ -74,12 +74,12 @@ export const canRunStepsOnNodesHealthCheck: HealthCheck = {
   source: 'https://www.freedesktop.org/software/systemd/man/latest/systemd-run.html',
   async ask({ stepProblems }) {
     const { problems, rest } = await stepProblems()
-    const messages = {
+    const findingTexts = {
       saw: 'systemd answers, and all programs are there',
       wanted: 'no error',
       remedy: suggest`fix that on the node, then try a whole step:  dcosctl upgrade --rehearse`,
     }
-    const finding = evaluateRespondingNodes(problems, messages, runLoginCheckSuggestion, problem => problem)
+    const finding = evaluateRespondingNodes(problems, findingTexts, runLoginCheckSuggestion, problem => problem)
     return appendSkippedNote(finding, rest)
   },
 }
@@ -93,10 +93,10 @@ export const survivesRebootHealthCheck: HealthCheck = {
   source: 'https://www.freedesktop.org/software/systemd/man/latest/bootup.html',
   async ask({ bootFacts }) {
     const { hosts, rest } = await bootFacts()
-    const messages = { ...survivesRebootTexts, saw: survivesRebootTexts.wanted }
+    const findingTexts = { ...survivesRebootTexts, saw: survivesRebootTexts.wanted }
     const finding = evaluateRespondingNodes(
       hosts,
-      messages,
+      findingTexts,
       suggest`see why:  dcosctl status`,
       ({ problem }) => problem,
     )

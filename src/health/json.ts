@@ -14,20 +14,20 @@ import type { HealthCheckResult } from './health-check.ts'
 export const toCheckCommandJson = (
   cluster: ClusterStatus['cluster'],
   healthy: boolean,
-  checks: readonly HealthCheckResult[],
+  checkResults: readonly HealthCheckResult[],
   causes: readonly DiagnosedCause[] = [],
 ) => ({
   cluster,
   healthy,
   well: healthy,
   causes,
-  checks: checks.map(check => ({ ...check, well: check.healthy })),
+  checks: checkResults.map(check => ({ ...check, well: check.healthy })),
 })
 
 export function toStatusJson(status: ClusterStatus) {
   const { masters, apps, lock, backup } = status
   const newestBackup = getQueryValueIfAnswered(backup)?.newest
-  const newestFields = { backup: newestBackup?.backup, finished: newestBackup?.finished }
+  const newestBackupFields = { backup: newestBackup?.backup, finished: newestBackup?.finished }
   return {
     ...status,
     masters: masters.map(master => ({
@@ -39,7 +39,7 @@ export function toStatusJson(status: ClusterStatus) {
     claim: lock,
     backup:
       'value' in backup
-        ? { value: { ...backup.value, ...newestFields, passedOverCount: backup.value.passedOver.length } }
+        ? { value: { ...backup.value, ...newestBackupFields, passedOverCount: backup.value.passedOver.length } }
         : backup,
   }
 }
@@ -60,10 +60,10 @@ const legacyRoleLabels: Readonly<Record<MesosMasterState, string>> = {
   'standby-not-recovered': 'standby, registrar log not recovered',
 }
 
-export const labelRole = (answer: QueryResult<MesosMasterState>): QueryResult<string> =>
-  mapQueryResult(answer, state => roleLabels[state])
+export const labelRole = (roleResult: QueryResult<MesosMasterState>): QueryResult<string> =>
+  mapQueryResult(roleResult, masterRole => roleLabels[masterRole])
 
-const withLegacyLabel = (answer: QueryResult<MesosMasterState>) =>
-  'value' in answer
-    ? { value: roleLabels[answer.value], was: legacyRoleLabels[answer.value] }
-    : mapQueryFailure(answer, state => roleLabels[state])
+const withLegacyLabel = (roleResult: QueryResult<MesosMasterState>) =>
+  'value' in roleResult
+    ? { value: roleLabels[roleResult.value], was: legacyRoleLabels[roleResult.value] }
+    : mapQueryFailure(roleResult, masterRole => roleLabels[masterRole])

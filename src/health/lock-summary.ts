@@ -25,10 +25,10 @@ import type { RunEvidence } from './causes/cause.ts'
 /** Returns who holds the lock, plus the run's progress if it was started on this host. */
 export async function summarizeLockHolder(ctx: ClusterContext, lock: LockHolderInfo) {
   const listedRun = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lock.run)
-  const progress = await describeLocalRunProgress(listedRun)
+  const progressText = await describeLocalRunProgress(listedRun)
   const lanes = 'state' in listedRun ? [...listedRun.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
-    says: [describeLockHolder(lock), progress ?? []].flat().join('. '),
+    says: [describeLockHolder(lock), progressText ?? []].flat().join('. '),
     /** The run's name, if a process is still executing it. */
     followed: lock.driver && lock.run,
     run: await describeLockingRun(ctx, lock, listedRun),
@@ -42,7 +42,7 @@ export async function summarizeLockHolder(ctx: ClusterContext, lock: LockHolderI
  */
 async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, listed: ListedRun): Promise<RunEvidence> {
   const { who, since, driver, restores } = lock
-  const cluster = ctx.file.cluster.name
+  const clusterName = ctx.file.cluster.name
   const runText = `The ${describeLockPurpose(lock)} that ${who.user}@${who.host} began at ${formatUtcMinute(since)}`
   if (driver)
     return {
@@ -51,16 +51,16 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
     }
   if ('state' in listed && listed.state.status.is === 'paused') {
     const { stop } = listed.state.status
-    const heldText = describeHeldServices(listed.state)
+    const heldServicesText = describeHeldServices(listed.state)
     const driftNotes = describeSettingsDrift(listed.state, ctx.file)
     const says = [
       ...describeStop(`${runText} is paused`, stop, listed.state),
-      ...(heldText === undefined ? describeNodeProgress(listed.state) : [heldText]),
+      ...(heldServicesText === undefined ? describeNodeProgress(listed.state) : [heldServicesText]),
       ...driftNotes,
     ].join(' ')
     const listSuggestions = (hasCause: boolean) =>
       suggestForPausedRun(stop, listed.state, driftNotes.length > 0, hasCause).filter(
-        line => String(line) !== String(runningStepsSuggestion),
+        suggestion => String(suggestion) !== String(runningStepsSuggestion),
       )
     const mayHaveStopped = listNodesThatRunMayHaveStopped(listed.state)
     return { says, next: listSuggestions(false), paused: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
@@ -68,7 +68,7 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
   const says = `${runText} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
   if (lock.cluster !== ctx.file.cluster.id) return { says, next: suggestForOtherClusterLock(lock) }
   const goodBackup = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
-  const next = suggestForLock(lock, undefined, getWorkstationInfo(cluster, lock.run), goodBackup)
+  const next = suggestForLock(lock, undefined, getWorkstationInfo(clusterName, lock.run), goodBackup)
   const paused = { mayHaveStopped: 'all', nextAfterCause: next } as const
   return { says: goodBackup === undefined ? says : `${says} The last backup before it is ${goodBackup}.`, next, paused }
 }

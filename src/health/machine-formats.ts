@@ -9,14 +9,14 @@ export function formatChecksAsPrometheus(
   checks: readonly HealthCheckResult[],
   gauges: readonly PrometheusMetric[],
 ): string {
-  const labels = { cluster: cluster.name, cluster_id: cluster.id }
+  const clusterLabels = { cluster: cluster.name, cluster_id: cluster.id }
   return formatPrometheusMetrics([
     {
       name: 'dcosctl_check_healthy',
       help: '1 if the check passed.',
       samples: checks.map(({ id, severity, healthy }) => ({
         value: Number(healthy),
-        labels: { ...labels, check: id, severity },
+        labels: { ...clusterLabels, check: id, severity },
       })),
     },
     {
@@ -24,7 +24,7 @@ export function formatChecksAsPrometheus(
       help: '1 if the check got no answer: nothing may be wrong.',
       samples: checks.map(({ id, severity, unknown }) => ({
         value: Number(unknown === true),
-        labels: { ...labels, check: id, severity },
+        labels: { ...clusterLabels, check: id, severity },
       })),
     },
     ...gauges,
@@ -34,22 +34,22 @@ export function formatChecksAsPrometheus(
 /** Returns JUnit XML. Findings below severity `failOn` appear as skipped, so they don't fail a pipeline. */
 export function formatChecksAsJunit(cluster: string, checks: readonly HealthCheckResult[], failOn: Severity): string {
   const isFailure = ({ healthy, severity }: HealthCheckResult) => !healthy && isSeverityAtLeast(severity, failOn)
-  const cases = checks.map(check => {
+  const testCaseElements = checks.map(check => {
     const { id, category, healthy, severity, unknown, saw, wanted, remedy, seconds } = check
-    const head = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`
-    if (healthy) return `${head}/>`
-    const kind = isFailure(check) ? 'failure' : 'skipped'
-    const type = isFailure(check) ? ` type="${severity}"` : ''
+    const testCaseOpening = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`
+    if (healthy) return `${testCaseOpening}/>`
+    const outcomeTag = isFailure(check) ? 'failure' : 'skipped'
+    const typeAttribute = isFailure(check) ? ` type="${severity}"` : ''
     const message = [`${unknown ? 'unknown' : severity}: ${saw} (wanted: ${wanted})`, remedy ?? []].flat().join('; ')
-    return `${head}>\n    <${kind}${type} message="${escapeXml(message)}"/>\n  </testcase>`
+    return `${testCaseOpening}>\n    <${outcomeTag}${typeAttribute} message="${escapeXml(message)}"/>\n  </testcase>`
   })
-  const failures = checks.filter(isFailure).length
-  const skippedCount = checks.filter(({ healthy }) => !healthy).length - failures
-  const counts = `tests="${checks.length}" failures="${failures}" errors="0" skipped="${skippedCount}"`
+  const failureCount = checks.filter(isFailure).length
+  const skippedCount = checks.filter(({ healthy }) => !healthy).length - failureCount
+  const countAttributes = `tests="${checks.length}" failures="${failureCount}" errors="0" skipped="${skippedCount}"`
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="dcosctl check" ${counts}>`,
-    ...cases,
+    `<testsuite name="dcosctl check" ${countAttributes}>`,
+    ...testCaseElements,
     '</testsuite>',
     '',
   ].join('\n')

@@ -11,11 +11,11 @@ const parseCount = (rawValue: number | string | undefined): number => {
 
 export async function takeMetricsReading(cluster: HealthCheckDataSource): Promise<MetricsReading> {
   const [mesos, zookeeper, hosts] = await Promise.all([cluster.mesos(), cluster.zookeeper(), cluster.masterHosts()])
-  const leaders = mesos.flatMap(answer => {
-    if (!('value' in answer) || answer.value['master/elected'] !== 1) return []
-    const readMetric = (name: string) => parseCount(answer.value[`master/${name}`])
+  const leaderReadings = mesos.flatMap(mesosAnswer => {
+    if (!('value' in mesosAnswer) || mesosAnswer.value['master/elected'] !== 1) return []
+    const readMetric = (metricName: string) => parseCount(mesosAnswer.value[`master/${metricName}`])
     return {
-      master: answer.node,
+      master: mesosAnswer.node,
       seconds: readMetric('uptime_secs'),
       failed: readMetric('tasks_failed'),
       lost: readMetric('tasks_lost') + readMetric('tasks_error'),
@@ -25,25 +25,25 @@ export async function takeMetricsReading(cluster: HealthCheckDataSource): Promis
       away: readMetric('slaves_disconnected') + readMetric('slaves_unreachable'),
     }
   })
-  const sizes = zookeeper.flatMap(answer => {
-    const readMetric = (name: string) => ('value' in answer ? parseCount(answer.value.get(name)) : 0)
+  const zookeeperReadings = zookeeper.flatMap(zookeeperAnswer => {
+    const readMetric = (name: string) => ('value' in zookeeperAnswer ? parseCount(zookeeperAnswer.value.get(name)) : 0)
     const znodes = readMetric('zk_znode_count')
     const clients = readMetric('zk_num_alive_connections')
     const watches = readMetric('zk_watch_count')
     return znodes > 0 ? [{ znodes, bytes: readMetric('zk_approximate_data_size'), clients, watches }] : []
   })
-  const [largestTree] = sizes.toSorted((a, b) => b.znodes - a.znodes)
-  const sum = (metric: 'clients' | 'watches') => sizes.reduce((total, size) => total + size[metric], 0)
-  const starts = hosts.flatMap(answer =>
+  const [largestTree] = zookeeperReadings.toSorted((a, b) => b.znodes - a.znodes)
+  const sum = (metric: 'clients' | 'watches') => zookeeperReadings.reduce((total, size) => total + size[metric], 0)
+  const unitStarts = hosts.flatMap(answer =>
     'value' in answer
       ? Object.entries(answer.value.starts).map(([unit, startInfo]) => [`${answer.node} ${unit}`, startInfo] as const)
       : [],
   )
   return {
     at: new Date(cluster.now).toISOString(),
-    leader: leaders[0],
+    leader: leaderReadings[0],
     zookeeper: largestTree && { ...largestTree, clients: sum('clients'), watches: sum('watches') },
-    starts: Object.fromEntries(starts),
+    starts: Object.fromEntries(unitStarts),
   }
 }
 
@@ -51,14 +51,14 @@ export async function takeMetricsReading(cluster: HealthCheckDataSource): Promis
  * Splits the metrics readings into `since`, those of the requested period plus a new one, and `earlier`, those before.
  * A comparison needs at least two in `since`.
  */
-export async function splitReadingsByPeriod(cluster: HealthCheckDataSource) {
-  const { past, periodSeconds, now } = cluster
+export async function splitReadingsByPeriod(dataSource: HealthCheckDataSource) {
+  const { past, periodSeconds, now } = dataSource
   // Start at the newest reading that is old enough: nightly readings are never exactly a day apart.
   const start = Math.max(
     0,
     past.findLastIndex(({ at }) => Date.parse(at) <= now - periodSeconds * 1000),
   )
-  return { since: [...past.slice(start), await takeMetricsReading(cluster)], earlier: past.slice(0, start + 1) }
+  return { since: [...past.slice(start), await takeMetricsReading(dataSource)], earlier: past.slice(0, start + 1) }
 }
 
 /**
@@ -67,18 +67,18 @@ export async function splitReadingsByPeriod(cluster: HealthCheckDataSource) {
  */
 export function countTaskOrAgentEvents(
   readings: readonly MetricsReading[],
-  event: 'failed' | 'lost' | 'killed' | 'removed' | 'returned',
+  eventKind: 'failed' | 'lost' | 'killed' | 'removed' | 'returned',
 ): number | undefined {
-  const leaders = readings.flatMap(({ leader }) => leader ?? [])
-  if (leaders.length < 2) return undefined
-  return leaders.slice(1).reduce((sum, leader, index) => {
-    const previous = leaders[index]
-    const count = leader[event] ?? 0
+  const leaderReadings = readings.flatMap(({ leader }) => leader ?? [])
+  if (leaderReadings.length < 2) return undefined
+  return leaderReadings.slice(1).reduce((sum, leaderReading, index) => {
+    const previousReading = leaderReadings[index]
+    const counterValue = leaderReading[eventKind] ?? 0
     // A leader that steps down exits, so the counters of a different or restarted one start at 0.
-    if (previous?.master === leader.master && previous.seconds <= leader.seconds)
-      return sum + Math.max(0, count - (previous[event] ?? count))
+    if (previousReading?.master === leaderReading.master && previousReading.seconds <= leaderReading.seconds)
+      return sum + Math.max(0, counterValue - (previousReading[eventKind] ?? counterValue))
     // Every agent re-registers with a new leader, so those re-registrations don't count.
-    return event === 'returned' ? sum : sum + count
+    return eventKind === 'returned' ? sum : sum + counterValue
   }, 0)
 }
 
@@ -95,18 +95,18 @@ export function countFailedTasks(readings: readonly MetricsReading[], isKilledCo
  * between two readings count as one.
  */
 export function countServiceRestarts(readings: readonly MetricsReading[]): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>()
+  const restartsByUnit = new Map<string, number>()
   const startByUnit = new Map<string, MetricsReading['starts'][string]>()
   for (const { starts } of readings) {
-    for (const [unit, start] of Object.entries(starts)) {
-      const previousStart = startByUnit.get(unit)
-      startByUnit.set(unit, start)
-      if (!previousStart || previousStart.last === start.last) continue
-      const newRestarts = (start.restarts ?? 0) - (previousStart.restarts ?? 0)
-      counts.set(unit, (counts.get(unit) ?? 0) + Math.max(1, newRestarts))
+    for (const [masterAndUnit, startInfo] of Object.entries(starts)) {
+      const previousStart = startByUnit.get(masterAndUnit)
+      startByUnit.set(masterAndUnit, startInfo)
+      if (!previousStart || previousStart.last === startInfo.last) continue
+      const newRestarts = (startInfo.restarts ?? 0) - (previousStart.restarts ?? 0)
+      restartsByUnit.set(masterAndUnit, (restartsByUnit.get(masterAndUnit) ?? 0) + Math.max(1, newRestarts))
     }
   }
-  return counts
+  return restartsByUnit
 }
 
 /** Returns the minutes between the first and last reading. */

@@ -27,16 +27,16 @@ export async function recordMetricsAndFreeSpace(
 ): Promise<void> {
   const dataSource = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], periodSeconds: 0 })
   const knownNodes = [...ctx.nodes.keys()]
-  const [reading, agents] = await Promise.all([takeMetricsReading(dataSource), listConnectedAgents(ctx)])
+  const [reading, agentNames] = await Promise.all([takeMetricsReading(dataSource), listConnectedAgents(ctx)])
   await metricsHistoryFile.record(environment, ctx.file.cluster.name, reading)
-  await recordFreeSpace(ctx, [...new Set([...knownNodes, ...agents])], environment)
+  await recordFreeSpace(ctx, [...new Set([...knownNodes, ...agentNames])], environment)
 }
 
 const agentListTimeoutMs = 15_000
 
 /** Returns none if Mesos fails. Leaves out agents that it has lost, since a login there would likely time out. */
 async function listConnectedAgents(ctx: ClusterContext): Promise<readonly NodeName[]> {
-  const timeoutError = () => new OperationError('Mesos has not listed its agents')
-  const agents = await withTimeLimit(agentListTimeoutMs, discoverAgents(ctx), timeoutError).catch(() => [])
-  return agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name]))
+  const createTimeoutError = () => new OperationError('Mesos has not listed its agents')
+  const allAgents = await withTimeLimit(agentListTimeoutMs, discoverAgents(ctx), createTimeoutError).catch(() => [])
+  return allAgents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name]))
 }

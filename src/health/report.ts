@@ -20,21 +20,21 @@ import type { DiagnosedCause } from './cluster-status.ts'
 import { listNodesWithoutLogin } from './format-status.ts'
 import type { HealthCheck, HealthCheckResult } from './health-check.ts'
 
-export function formatCheckTable(checks: readonly HealthCheckResult[], colours: boolean): string {
+export function formatCheckTable(checks: readonly HealthCheckResult[], useColours: boolean): string {
   const rows = checks.flatMap(check => {
     const { id, healthy, saw, wanted, cause } = check
-    if (healthy) return [[colourize.green('healthy', colours), id, saw]]
+    if (healthy) return [[colourize.green('healthy', useColours), id, saw]]
     return [
-      [formatState(check, colours), id, saw + formatCauseSuffix(cause)],
+      [formatState(check, useColours), id, saw + formatCauseSuffix(cause)],
       ['', '', `wanted: ${wanted}`],
     ]
   })
-  return formatTable(['', 'check', 'seen'], rows, [9, 20], colours)
+  return formatTable(['', 'check', 'seen'], rows, [9, 20], useColours)
 }
 
-function formatState({ severity, unknown }: HealthCheckResult, colours: boolean): string {
+function formatState({ severity, unknown }: HealthCheckResult, useColours: boolean): string {
   if (severity !== 'error') return severity
-  return colourize.red(unknown ? 'UNKNOWN' : 'FAILED', colours)
+  return colourize.red(unknown ? 'UNKNOWN' : 'FAILED', useColours)
 }
 
 /**
@@ -44,17 +44,17 @@ function formatState({ severity, unknown }: HealthCheckResult, colours: boolean)
 export function formatFailedChecksPage(
   checks: readonly HealthCheckResult[],
   failOn: Severity,
-  colours: boolean,
+  useColours: boolean,
 ): string {
   const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
-  const failures = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...duplicates]) =>
+  const mergedFailures = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...duplicates]) =>
     first
       ? [{ ...first, saw: [first.saw, duplicates.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
       : [],
   )
   return [
-    ...(failures.length > 0 ? [formatCheckTable(failures, colours), ''] : []),
-    ...formatAdviceForNonFatalFindings(failures, failOn, 'What to do about the others:'),
+    ...(mergedFailures.length > 0 ? [formatCheckTable(mergedFailures, useColours), ''] : []),
+    ...formatAdviceForNonFatalFindings(mergedFailures, failOn, 'What to do about the others:'),
     suggest`${checks.length - wrong.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
   ].join('\n')
 }
@@ -78,16 +78,16 @@ export function formatAdviceForNonFatalFindings(
 
 /** Returns the command's error if a check failed at severity `failOn` or above, or a disk is full. */
 export function failedChecksError(
-  cluster: string,
-  checks: readonly HealthCheckResult[],
+  clusterName: string,
+  checkResults: readonly HealthCheckResult[],
   failOn: Severity,
   suggestions: readonly Suggestion[] = [],
   reason?: string,
   causes: readonly DiagnosedCause[] = [],
 ): DcosctlError | undefined {
-  const failedChecks = checks.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, failOn))
-  const fullNodes = causes.filter(({ id }) => fullDiskCauseIds.includes(id)).flatMap(({ nodes }) => nodes)
-  if (failedChecks.length + fullNodes.length === 0) return undefined
+  const failedChecks = checkResults.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, failOn))
+  const fullDiskNodes = causes.filter(({ id }) => fullDiskCauseIds.includes(id)).flatMap(({ nodes }) => nodes)
+  if (failedChecks.length + fullDiskNodes.length === 0) return undefined
   const noLoginNodes = listNodesWithoutLogin(causes)
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
   const remedies = uniqueSuggestions([
@@ -95,15 +95,15 @@ export function failedChecksError(
     ...failedChecks.flatMap(check => (check.cause ? [] : getSuggestions(check))),
   ])
   // Drop suggestions to run the checks that the user has just run.
-  const checkCommands = [shell`dcosctl check`, ...checks.map(({ id }) => shell`dcosctl check ${id}`)]
+  const checkCommands = [shell`dcosctl check`, ...checkResults.map(({ id }) => shell`dcosctl check ${id}`)]
   const nextSteps = [...remedies.filter(suggestion => !suggestsCommand(suggestion, ...checkCommands)), ...suggestions]
   return new DcosctlError('CHECK_FAILED', {
     what: [
-      ...summarizeFailures(cluster, failedChecks, checks.length),
+      ...summarizeFailures(clusterName, failedChecks, checkResults.length),
       noLoginNodes.length > 0 && failedChecks.some(({ unknown }) => unknown)
         ? `There is no login on ${formatShortList(noLoginNodes)}.`
         : [],
-      fullNodes.length > 0 ? `A disk is full on ${formatShortList([...new Set(fullNodes)])}.` : [],
+      fullDiskNodes.length > 0 ? `A disk is full on ${formatShortList([...new Set(fullDiskNodes)])}.` : [],
       reason ?? [],
     ].flat(),
     state: 'Nothing was changed: checks only read.',
@@ -113,12 +113,12 @@ export function failedChecksError(
 
 /** Summarizes the failures. Checks that got no answer are counted separately from failed ones. */
 function summarizeFailures(cluster: string, problems: readonly HealthCheckResult[], total: number): readonly string[] {
-  const idsOf = (checks: readonly HealthCheckResult[]) => checks.map(({ id }) => id).join(', ')
+  const joinCheckIds = (checks: readonly HealthCheckResult[]) => checks.map(({ id }) => id).join(', ')
   const failed = problems.filter(({ unknown }) => !unknown)
   const open = problems.filter(({ unknown }) => unknown)
   return [
-    failed.length > 0 ? `${failed.length} of ${total} checks failed on ${cluster}: ${idsOf(failed)}.` : [],
-    open.length > 0 ? `${open.length} of ${total} checks got no answer from ${cluster}: ${idsOf(open)}.` : [],
+    failed.length > 0 ? `${failed.length} of ${total} checks failed on ${cluster}: ${joinCheckIds(failed)}.` : [],
+    open.length > 0 ? `${open.length} of ${total} checks got no answer from ${cluster}: ${joinCheckIds(open)}.` : [],
   ].flat()
 }
 

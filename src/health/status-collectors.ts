@@ -67,10 +67,10 @@ const printDelayMs = 5000
  */
 async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus> {
   const { fullStatus, soFar } = startStatusQuery(ctx)
-  const page = async (): Promise<string> => formatStatusPage(await soFar(), new Date())
-  const showWaiting = hideWaitIndicator()
-  const timer = canRedrawTerminal(process.stderr)
-    ? setInterval(async () => showTransientLines((await page()).split('\n')), redrawIntervalMs)
+  const renderPartialPage = async (): Promise<string> => formatStatusPage(await soFar(), new Date())
+  const restoreWaitIndicator = hideWaitIndicator()
+  const progressTimer = canRedrawTerminal(process.stderr)
+    ? setInterval(async () => showTransientLines((await renderPartialPage()).split('\n')), redrawIntervalMs)
     : setTimeout(
         async () =>
           writeStderr(`${[...formatCauseLines((await soFar()).causes), 'Waiting for the rest …'].join('\n')}\n\n`),
@@ -79,8 +79,8 @@ async function getStatusWithProgress(ctx: ClusterContext): Promise<ClusterStatus
   try {
     return await fullStatus
   } finally {
-    clearTimeout(timer)
+    clearTimeout(progressTimer)
     showTransientLines([])
-    showWaiting()
+    restoreWaitIndicator()
   }
 }

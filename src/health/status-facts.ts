@@ -8,17 +8,17 @@ import { longMaxAgeMs, type Query, shortMaxAgeMs } from './cached-query.ts'
 import { getQueryValueIfAnswered } from './cluster-status.ts'
 import { getLockSummary } from './status-parts.ts'
 
-/** @param versions the DC/OS versions of the masters, which decide what a backup can restore */
-export const queryCommonFacts = (ctx: ClusterContext, query: Query, versions: Promise<readonly string[]>) => ({
+/** @param masterVersions the DC/OS versions of the masters, which decide what a backup can restore */
+export const queryCommonFacts = (ctx: ClusterContext, query: Query, masterVersions: Promise<readonly string[]>) => ({
   compared: query('compared', () => compareMemberZnodeCounts(ctx, listMasterNames(ctx))).then(getQueryValueIfAnswered),
   lock: query('lock', () => getLockSummary(ctx), shortMaxAgeMs),
-  backup: query('backup', () => getBackupStatus(ctx, versions), longMaxAgeMs),
+  backup: query('backup', () => getBackupStatus(ctx, masterVersions), longMaxAgeMs),
   stores: query('stores', () => getStoreHealthStatuses(ctx), longMaxAgeMs),
   nightly: query('nightly', () => getLocalScheduleStatus(ctx.file.cluster.name), longMaxAgeMs),
 })
 
 /** Like `Promise.all`, for the fields of an object. */
 export async function awaitFields<T extends object>(fields: T): Promise<{ [K in keyof T]: Awaited<T[K]> }> {
-  const entries = await Promise.all(Object.entries(fields).map(async ([name, value]) => [name, await value]))
-  return Object.fromEntries(entries)
+  const resolvedEntries = await Promise.all(Object.entries(fields).map(async ([name, value]) => [name, await value]))
+  return Object.fromEntries(resolvedEntries)
 }

@@ -11,16 +11,16 @@ const reloadIntervalSeconds = 60
 
 export function renderStatusHtml(layout: StatusLayout, now: Date): string {
   const { cluster, title, table, failures, sections, causes, next } = layout
-  const problems = [
-    ...formatCauseSentences(causes).map(message => html`<p class="bad"><b>${message}</b></p>`),
-    ...listClues(causes).map(([heading, lines]) => html`<p>${heading}</p>${htmlList(lines)}`),
+  const problemsHtml = [
+    ...formatCauseSentences(causes).map(causeSentence => html`<p class="bad"><b>${causeSentence}</b></p>`),
+    ...listClues(causes).map(([clueHeading, clueLines]) => html`<p>${clueHeading}</p>${htmlList(clueLines)}`),
     ...(next.length > 0 ? [html`<p>Try this:</p>${htmlList(next.map(renderSuggestion))}`] : []),
   ]
   return htmlPage(
     `${cluster.name}: status`,
     html`<h1>${title}</h1>
 <p>As of <b>${formatUtcMinute(now.getTime())}</b> <span class="dim">(cluster id ${cluster.id})</span></p>
-${problems.length > 0 ? html`<div class="box bad">${problems}</div>` : html`<div class="box good"><b class="good">Everything is healthy.</b></div>`}
+${problemsHtml.length > 0 ? html`<div class="box bad">${problemsHtml}</div>` : html`<div class="box good"><b class="good">Everything is healthy.</b></div>`}
 <h2>${table.title}</h2>
 ${htmlTable(table.head, table.rows)}
 ${failures.length > 0 ? html`<div class="box bad">${htmlList(failures)}</div>` : ''}

@@ -38,10 +38,10 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
   const { cluster, masters, lostLogs, causes, next } = status
   // If no master can be asked, every part fails for the reason that stands at the top.
   const isLockedOut = masters.every(({ name }) => listNodesWithoutLogin(causes).includes(name))
-  const shortenError = <T>(answer: QueryResult<T>): QueryResult<T> =>
-    isLockedOut && 'trouble' in answer ? { ...answer, trouble: 'no master can be asked' } : answer
-  const agents = shortenError(status.agents)
-  const apps = shortenError(status.apps)
+  const shortenError = <T>(queryResult: QueryResult<T>): QueryResult<T> =>
+    isLockedOut && 'trouble' in queryResult ? { ...queryResult, trouble: 'no master can be asked' } : queryResult
+  const agentsResult = shortenError(status.agents)
+  const appsResult = shortenError(status.apps)
   const lock = shortenError(status.lock)
   const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
     name,
@@ -62,8 +62,8 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
     sections: [
       ['Quorum', formatQuorumStatus(masters)],
       ['Mesos', lostLogs.length > 0 ? [describeLostReplicatedLogs(lostLogs)] : []],
-      ['Agents', formatQueryResult(agents, formatAgentsSummary, now)],
-      ['Apps', formatQueryResult(apps, formatAppsSummary, now)],
+      ['Agents', formatQueryResult(agentsResult, formatAgentsSummary, now)],
+      ['Apps', formatQueryResult(appsResult, formatAppsSummary, now)],
       ...listSharedSections({ ...status, lock }, [], now),
     ],
   }
@@ -98,16 +98,16 @@ function listSharedSections(
 ): readonly Section[] {
   const { lock, stores, nightly, checks } = status
   return [
-    ['Run', formatQueryResult(lock, holder => [holder ?? 'none'], now)],
+    ['Run', formatQueryResult(lock, lockHolderText => [lockHolderText ?? 'none'], now)],
     ['Backup', formatStatusBackupSection(status, now)],
     ['Stores', [...formatStoreStates(stores, now), ...storeProblems]],
     ['Nightly', formatQueryResult(nightly, formatScheduleStatus, now)],
-    ['Checks', checks ? formatQueryResult(checks, summary => formatChecksSummary(summary, now), now) : []],
+    ['Checks', checks ? formatQueryResult(checks, checksSummary => formatChecksSummary(checksSummary, now), now) : []],
   ]
 }
 
 const formatCell = (value: QueryResult<string>): string =>
   'value' in value || value.isDown || !value.last ? formatCellWithoutStaleValue(value) : `${value.last.value} ?`
 
-const formatCellWithoutStaleValue = (value: QueryResult<string>): string =>
-  'value' in value ? value.value : value.isDown ? 'down' : '?'
+const formatCellWithoutStaleValue = (queryResult: QueryResult<string>): string =>
+  'value' in queryResult ? queryResult.value : queryResult.isDown ? 'down' : '?'

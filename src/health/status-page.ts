@@ -28,25 +28,25 @@ export const formatStatusLayout = (layout: StatusLayout): string =>
  */
 export function buildStatusBlocks(
   { causes, next, table, failures, sections }: StatusLayout,
-  heading: readonly string[] = [],
+  headingLines: readonly string[] = [],
 ): readonly StatusPageBlock[] {
   // A paused run takes several lines, and after clues they would push the suggestions out of sight.
-  const isBelow = ({ id }: DiagnosedCause) => id === activeRunCauseId && listClues(causes).length > 0
+  const goesBelowSuggestions = ({ id }: DiagnosedCause) => id === activeRunCauseId && listClues(causes).length > 0
   return [
-    shrinkableBlock(formatCauseLines(causes.filter(cause => !isBelow(cause)))),
+    shrinkableBlock(formatCauseLines(causes.filter(cause => !goesBelowSuggestions(cause)))),
     ...suggestionBlocks(next),
-    shrinkableBlock(formatCauseLines(causes.filter(isBelow))),
-    fixedBlock([...(causes.length + next.length > 0 ? [''] : []), ...heading]),
+    shrinkableBlock(formatCauseLines(causes.filter(goesBelowSuggestions))),
+    fixedBlock([...(causes.length + next.length > 0 ? [''] : []), ...headingLines]),
     fixedBlock(formatTable(table.head, table.rows, table.widths, false).split('\n')),
-    shrinkableBlock(failures.map(problem => `  ${problem}`)),
+    shrinkableBlock(failures.map(failureText => `  ${failureText}`)),
     fixedBlock(['']),
-    ...sections.map(([name, paragraphs]) => shrinkableBlock(formatLabeledParagraph(name, paragraphs))),
+    ...sections.map(([sectionName, paragraphs]) => shrinkableBlock(formatLabeledParagraph(sectionName, paragraphs))),
   ]
 }
 
-function fixedBlock(longLines: readonly string[]): StatusPageBlock {
-  const lines = longLines.flatMap(line => wrapWithoutBreakingCommand(line))
-  return { lines, minLines: longLines.length }
+function fixedBlock(unwrappedLines: readonly string[]): StatusPageBlock {
+  const lines = unwrappedLines.flatMap(line => wrapWithoutBreakingCommand(line))
+  return { lines, minLines: unwrappedLines.length }
 }
 
 const shrinkableBlock = (lines: readonly string[]): StatusPageBlock => ({
@@ -61,8 +61,8 @@ const suggestionBlocks = (suggestions: readonly Suggestion[]): readonly StatusPa
 /** Fits the page into `height` lines by cutting the ends off the longest blocks. */
 export function fitBlocksToHeight(blocks: readonly StatusPageBlock[], height: number): readonly string[] {
   const fittedBlocks = blocks.map(({ lines, minLines }) => ({ lines: [...lines], minLines }))
-  let excessLines = fittedBlocks.reduce((sum, { lines }) => sum + lines.length, 0) - height
-  for (; excessLines > 0; excessLines--) {
+  let excessLineCount = fittedBlocks.reduce((sum, { lines }) => sum + lines.length, 0) - height
+  for (; excessLineCount > 0; excessLineCount--) {
     const [longestBlock] = fittedBlocks.filter(({ lines, minLines }) => lines.length > minLines).toSorted(byLength)
     if (!longestBlock) break
     longestBlock.lines.pop()

@@ -24,51 +24,51 @@ import { findStuckDeployments } from './stuck-deployments.ts'
 export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSummary> {
   const agents = await discoverAgents(ctx)
   const sortedAgents = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const namesWith = (status: AgentStatus) =>
-    sortedAgents.flatMap(({ name, standing }) => (standing === status ? [name] : []))
+  const listNamesWith = (wantedStanding: AgentStatus) =>
+    sortedAgents.flatMap(({ name, standing }) => (standing === wantedStanding ? [name] : []))
   const agentListing = await fetchAgents(ctx)
   const unreachable = agentListing.unreachable > 0 ? await findUnreachableAgents(ctx) : []
-  const names = agents.map(({ name }) => name)
-  const absentNames = listUnregisteredAgents(ctx, names)
-  const machines = absentNames.length > 0 ? await findAgentsInMaintenance(ctx) : []
-  const inMaintenance = absentNames.filter(name => machines.some(({ node }) => node === name))
-  const unlistedNames = absentNames.filter(name => !inMaintenance.includes(name))
-  const refusals = await findRefusedAgents(ctx, [...namesWith('not active'), ...unlistedNames])
+  const registeredNames = agents.map(({ name }) => name)
+  const absentNames = listUnregisteredAgents(ctx, registeredNames)
+  const maintenanceMachines = absentNames.length > 0 ? await findAgentsInMaintenance(ctx) : []
+  const inMaintenance = absentNames.filter(absentName => maintenanceMachines.some(({ node }) => node === absentName))
+  const unlistedNames = absentNames.filter(absentName => !inMaintenance.includes(absentName))
+  const refusals = await findRefusedAgents(ctx, [...listNamesWith('not active'), ...unlistedNames])
   // Skip inactive agents without a version: they are already reported as inactive.
   const countedAgents = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
-  const versions = Map.groupBy(countedAgents, ({ version }) => version ?? 'unknown')
-  const active = new Set(namesWith('active'))
+  const agentsByVersion = Map.groupBy(countedAgents, ({ version }) => version ?? 'unknown')
+  const activeNames = new Set(listNamesWith('active'))
   return {
-    active: namesWith('active').length,
-    inactive: namesWith('not active'),
+    active: listNamesWith('active').length,
+    inactive: listNamesWith('not active'),
     missing: unlistedNames.filter(name => !unreachable.some(({ host }) => 'node' in host && host.node === name)),
-    twice: namesWith('not active').filter(name => active.has(name)),
+    twice: listNamesWith('not active').filter(inactiveName => activeNames.has(inactiveName)),
     inMaintenance,
     unreachable,
     refused: refusals.map(({ why }) => why),
     refusals,
     deactivated: sortedAgents.filter(isAgentDeactivated).map(({ name, standing }) => ({ name, standing })),
-    mesos: Object.fromEntries([...versions].map(([version, group]) => [version, group.length])),
+    mesos: Object.fromEntries([...agentsByVersion].map(([mesosVersion, group]) => [mesosVersion, group.length])),
     used: agentListing.used,
   }
 }
 
 export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> {
-  const [statuses, underWay] = await queryNodesUntilOneAnswers(listMasterNames(ctx), node => {
-    const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
+  const [appStatuses, runningDeployments] = await queryNodesUntilOneAnswers(listMasterNames(ctx), master => {
+    const marathon = createNodeServiceHttpClient(ctx, master, 'marathon')
     return Promise.all([fetchAppStatuses(marathon), fetchDeployments(marathon)])
   })
-  const unhealthyApps = statuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
-  const pods = statuses.filter(({ isPod }) => isPod).length
+  const unhealthyApps = appStatuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
+  const podCount = appStatuses.filter(({ isPod }) => isPod).length
   return {
-    all: statuses.length - pods,
-    pods,
+    all: appStatuses.length - podCount,
+    pods: podCount,
     unhealthy: unhealthyApps.map(({ id }) => id).toSorted(),
-    runningTasks: statuses.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
-    stuck: await findStuckDeployments(ctx, underWay),
+    runningTasks: appStatuses.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
+    stuck: await findStuckDeployments(ctx, runningDeployments),
     deploying: {
-      deployments: underWay.length,
-      apps: [...new Set(underWay.flatMap(each => [...each.affectedApps, ...each.affectedPods]))].toSorted(),
+      deployments: runningDeployments.length,
+      apps: [...new Set(runningDeployments.flatMap(each => [...each.affectedApps, ...each.affectedPods]))].toSorted(),
     },
   }
 }
@@ -79,17 +79,17 @@ const taskUpdateMs = 2000
 /** Asks a second time if Marathon counts more tasks than Mesos, and returns Marathon's count of that time too. */
 export async function getFrameworksSummary(
   ctx: ClusterContext,
-  apps: Promise<QueryResult<AppsSummary>>,
+  pendingAppsResult: Promise<QueryResult<AppsSummary>>,
 ): Promise<{ readonly frameworks: RegisteredFrameworks; readonly apps?: QueryResult<AppsSummary> }> {
   const frameworks = await findRegisteredFrameworks(ctx)
-  if (countGhostTasks(getQueryValueIfAnswered(await apps), frameworks) === 0) return { frameworks }
+  if (countGhostTasks(getQueryValueIfAnswered(await pendingAppsResult), frameworks) === 0) return { frameworks }
   await pause(taskUpdateMs)
-  const [newFrameworks, value] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
-  return { frameworks: newFrameworks, apps: { value } }
+  const [refetchedFrameworks, refetchedApps] = await Promise.all([findRegisteredFrameworks(ctx), getAppsSummary(ctx)])
+  return { frameworks: refetchedFrameworks, apps: { value: refetchedApps } }
 }
 
 /** Loads the code that describes runs only if there is one. */
 export async function getLockSummary(ctx: ClusterContext) {
-  const lock = await findLockHolder(ctx, readLockFromFirstServingMember)
-  return lock && (await import('./lock-summary.ts')).summarizeLockHolder(ctx, lock)
+  const lockHolder = await findLockHolder(ctx, readLockFromFirstServingMember)
+  return lockHolder && (await import('./lock-summary.ts')).summarizeLockHolder(ctx, lockHolder)
 }

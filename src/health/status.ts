@@ -44,50 +44,50 @@ export async function getClusterStatus(
   const marathonLeader = query('leader of Marathon', () => fetchMarathonLeaderAddress(ctx)).then(
     getQueryValueIfAnswered,
   )
-  const rows = Promise.all(ctx.file.masters.map(master => queryMaster(ctx, query, master, marathonLeader)))
-  const versions = rows.then(masterRows =>
+  const pendingMasterRows = Promise.all(ctx.file.masters.map(master => queryMaster(ctx, query, master, marathonLeader)))
+  const masterVersions = pendingMasterRows.then(masterRows =>
     [...new Set(masterRows.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))]
       .filter(isKnown)
       .toSorted(),
   )
   // A page that stays open reuses its evidence, and would lack it when a service fails.
-  const isHealthy = options.checks === 'all' && rows.then(areMastersHealthy)
-  const agents = query('agents', () => getAgentsSummary(ctx))
-  const apps = query('apps', () => getAppsSummary(ctx))
-  const commonFacts = queryCommonFacts(ctx, query, versions)
+  const areServicesHealthy = options.checks === 'all' && pendingMasterRows.then(areMastersHealthy)
+  const agentsPromise = query('agents', () => getAgentsSummary(ctx))
+  const appsPromise = query('apps', () => getAppsSummary(ctx))
+  const commonFacts = queryCommonFacts(ctx, query, masterVersions)
   const diagnose = startChecksForDiagnosis(ctx, query, diagnoseCluster, options)
-  const lastTryPath = getLastBackupRecordPath(process.env, cluster.name)
+  const backupRecordPath = getLastBackupRecordPath(process.env, cluster.name)
   const facts = await awaitFields({
     ...commonFacts,
-    registered: query('frameworks', () => getFrameworksSummary(ctx, apps)).then(getQueryValueIfAnswered),
+    registered: query('frameworks', () => getFrameworksSummary(ctx, appsPromise)).then(getQueryValueIfAnswered),
     unhealthyEtcd: query('etcd', () => findMasterWithUnhealthyEtcd(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     leftovers: queryLeftovers(ctx, query, commonFacts.lock),
     tree: query('tree', () => readLiveZnodeTreeSize(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
-    lastTry: query('last try', () => readLastBackupRecord(lastTryPath, cluster.id)).then(getQueryValueIfAnswered),
+    lastTry: query('last try', () => readLastBackupRecord(backupRecordPath, cluster.id)).then(getQueryValueIfAnswered),
     lostLogs: query('lost logs', () => findMastersWithLostReplicatedLogs(ctx)).then(getQueryValueIfAnswered),
     evidence: queryEvidence(
       ctx,
       query,
-      agents.then(getQueryValueIfAnswered),
-      apps.then(getQueryValueIfAnswered),
-      isHealthy,
+      agentsPromise.then(getQueryValueIfAnswered),
+      appsPromise.then(getQueryValueIfAnswered),
+      areServicesHealthy,
     ),
   })
   const { registered, lostLogs = [], backup, stores, nightly, lock, compared, unhealthyEtcd } = facts
-  const answers = {
+  const queryResults = {
     cluster,
-    masters: await rows,
+    masters: await pendingMasterRows,
     lostLogs,
-    agents: await agents,
-    apps: registered?.apps ?? (await apps),
+    agents: await agentsPromise,
+    apps: registered?.apps ?? (await appsPromise),
     backup,
     stores,
     nightly,
-    lock: mapQueryResult(lock, holder => holder?.says ?? null),
+    lock: mapQueryResult(lock, lockHolder => lockHolder?.says ?? null),
   }
   const { run, followed } = getQueryValueIfAnswered(lock) ?? {}
   const diagnosis = await diagnose({
-    ...answers,
+    ...queryResults,
     ...facts.evidence,
     ...facts.leftovers,
     ...facts.tree,
@@ -100,21 +100,21 @@ export async function getClusterStatus(
     localHost: { host: hostname(), cron: schedule.cron, hasStore: store !== undefined },
     now,
   })
-  return { ...answers, ...diagnosis, next: listSuggestedCommandsForCauses(diagnosis.causes) }
+  return { ...queryResults, ...diagnosis, next: listSuggestedCommandsForCauses(diagnosis.causes) }
 }
 
 /** Finds what runs have left on masters and agents. */
 async function queryLeftovers(
   ctx: ClusterContext,
-  query: Query,
-  lock: Promise<QueryResult<{ readonly agents: readonly NodeName[] } | undefined>>,
+  queryFact: Query,
+  lockPromise: Promise<QueryResult<{ readonly agents: readonly NodeName[] } | undefined>>,
 ): Promise<Pick<ClusterEvidence, 'steps' | 'behind'>> {
-  const findOnAgents = async () =>
-    findRunningStepsAndOutdatedAgents(ctx, getQueryValueIfAnswered(await lock)?.agents ?? [])
+  const findAgentLeftovers = async () =>
+    findRunningStepsAndOutdatedAgents(ctx, getQueryValueIfAnswered(await lockPromise)?.agents ?? [])
   const [agentResult, ...masterResults] = await Promise.all([
-    query('leftovers', findOnAgents, longMaxAgeMs),
-    ...listMasterNames(ctx).map(name =>
-      query(`steps ${name}`, () => findRunningStepsOnMaster(ctx, name), shortMaxAgeMs),
+    queryFact('leftovers', findAgentLeftovers, longMaxAgeMs),
+    ...listMasterNames(ctx).map(masterName =>
+      queryFact(`steps ${masterName}`, () => findRunningStepsOnMaster(ctx, masterName), shortMaxAgeMs),
     ),
   ])
   const { steps = [], behind } = getQueryValueIfAnswered(agentResult) ?? {}
@@ -124,20 +124,20 @@ async function queryLeftovers(
 /** Inspects the masters, and the agents that look suspicious. */
 async function queryEvidence(
   ctx: ClusterContext,
-  query: Query,
-  agents: Promise<AgentsSummary | undefined>,
+  queryFact: Query,
+  agentsPromise: Promise<AgentsSummary | undefined>,
   apps: Promise<AppsSummary | undefined>,
-  isHealthy: Promise<boolean> | false,
+  areServicesHealthy: Promise<boolean> | false,
 ): Promise<Pick<ClusterEvidence, 'nodes' | 'taskFailures'>> {
-  const failures = query('task failures', async () => collectTaskFailures(ctx, await apps), shortMaxAgeMs).then(
+  const failures = queryFact('task failures', async () => collectTaskFailures(ctx, await apps), shortMaxAgeMs).then(
     getQueryValueIfAnswered,
   )
-  const inspectAgents = async () => collectAgentEvidence(ctx, await agents, await apps, await failures)
-  const inspectMaster = (name: NodeName) =>
-    query(`evidence ${name}`, () => collectNodeEvidence(ctx, name, isHealthy), shortMaxAgeMs)
+  const inspectAgents = async () => collectAgentEvidence(ctx, await agentsPromise, await apps, await failures)
+  const inspectMaster = (masterName: NodeName) =>
+    queryFact(`evidence ${masterName}`, () => collectNodeEvidence(ctx, masterName, areServicesHealthy), shortMaxAgeMs)
   const [agentEvidence = [], ...masterEvidence] = await Promise.all([
-    query('agent evidence', inspectAgents, longMaxAgeMs).then(getQueryValueIfAnswered),
-    ...listMasterNames(ctx).map(async name => [name, await inspectMaster(name)] as const),
+    queryFact('agent evidence', inspectAgents, longMaxAgeMs).then(getQueryValueIfAnswered),
+    ...listMasterNames(ctx).map(async masterName => [masterName, await inspectMaster(masterName)] as const),
   ])
   return { nodes: new Map([...masterEvidence, ...agentEvidence]), taskFailures: await failures }
 }
@@ -148,31 +148,31 @@ async function queryMaster(
   ctx: ClusterContext,
   query: Query,
   { name, address }: Pick<MasterStatusRow, 'name' | 'address'>,
-  marathonLeader: Promise<string | undefined>,
+  marathonLeaderAddress: Promise<string | undefined>,
 ): Promise<MasterStatusRow> {
-  const [version, zookeeper, mesos, marathon] = await Promise.all([
+  const [version, zookeeper, mesosResult, marathonPing] = await Promise.all([
     query(`version ${name}`, async () => (await fetchNodeStatus(ctx, name)).version ?? unknownVersion, shortMaxAgeMs),
     query(`zookeeper ${name}`, async () => (await fetchZookeeperStateEvenIfReadOnly(ctx, name)).mode),
     query(`mesos ${name}`, () => getMasterHealth(ctx, name)),
     query(`marathon ${name}`, () => pingMarathonOnNode(ctx, name)),
   ])
-  const leadsMarathon = (await marathonLeader) === address
-  const mesosState = getQueryValueIfAnswered(mesos)?.standing
+  const leadsMarathon = (await marathonLeaderAddress) === address
+  const mesosState = getQueryValueIfAnswered(mesosResult)?.standing
   return {
     name,
     address,
     version,
     leads: listServicesLedByMaster(getQueryValueIfAnswered(zookeeper), mesosState, leadsMarathon),
     zookeeper,
-    mesos: mapQueryResult(mesos, health => getMesosMasterState(health, ctx.file.masters.length)),
-    marathon: mapQueryResult(marathon, () => (leadsMarathon ? 'leading' : 'standby')),
+    mesos: mapQueryResult(mesosResult, mesosHealth => getMesosMasterState(mesosHealth, ctx.file.masters.length)),
+    marathon: mapQueryResult(marathonPing, () => (leadsMarathon ? 'leading' : 'standby')),
   }
 }
 
 const isKnown = (version: string): boolean => version !== unknownVersion
 
-function getMesosMasterState(health: MasterHealth, masters: number): MesosMasterState {
+function getMesosMasterState(health: MasterHealth, masterCount: number): MesosMasterState {
   const { standing, recovered } = health
-  if (standing === 'leading' && hasLostReplicatedLogQuorum(health, masters)) return 'leading-without-quorum'
+  if (standing === 'leading' && hasLostReplicatedLogQuorum(health, masterCount)) return 'leading-without-quorum'
   return recovered || standing === 'elected-not-recovered' ? standing : `${standing}-not-recovered`
 }

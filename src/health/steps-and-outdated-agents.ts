@@ -22,18 +22,18 @@ interface NodeWithStatus {
 
 /** Returns the status of each node. Nodes that don't answer are skipped; other parts of `status` report them. */
 async function queryNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly NodeWithStatus[]> {
-  const answers = await mapParallel(nodes, maxParallelNodes, async node => {
+  const nodeStatuses = await mapParallel(nodes, maxParallelNodes, async node => {
     const status = await fetchNodeStatus(ctx, node).catch(() => undefined)
     return status ? [{ node, status }] : []
   })
-  return answers.flat()
+  return nodeStatuses.flat()
 }
 
 async function findStepsOn(
   ctx: ClusterContext,
-  nodes: readonly NodeWithStatus[],
+  nodeStatuses: readonly NodeWithStatus[],
 ): Promise<readonly RunningStepWithNode[]> {
-  const busyNodes = nodes.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : []))
+  const busyNodes = nodeStatuses.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : []))
   return (await findRunningSteps(ctx, busyNodes)).steps
 }
 
@@ -53,7 +53,7 @@ export async function findRunningStepsAndOutdatedAgents(
   ctx: ClusterContext,
   inRun: readonly NodeName[],
 ): Promise<RunningStepsAndOutdatedAgents> {
-  const [listedAgents, watched, mesos] = await Promise.all([
+  const [listedAgents, watched, leaderVersion] = await Promise.all([
     discoverAgents(ctx),
     readAgentsNeedingAttention(ctx),
     getMesosLeaderClient(ctx).then(fetchMesosVersion),
@@ -61,24 +61,24 @@ export async function findRunningStepsAndOutdatedAgents(
   const liveAgents = listedAgents.filter(({ standing }) => standing !== 'not active')
   const known = new Set(listedAgents.map(({ name }) => name))
   const mismatched = liveAgents.flatMap(({ name, version }) =>
-    version !== undefined && version !== mesos ? [name] : [],
+    version !== undefined && version !== leaderVersion ? [name] : [],
   )
   const chosen = [...new Set([...inRun, ...watched, ...mismatched])].filter(name => known.has(name)).slice(0, maxAgents)
   if (chosen.length === 0) return { steps: [], behind: [] }
-  const [agents, masters] = await Promise.all([queryNodes(ctx, chosen), queryNodes(ctx, listMasterNames(ctx))])
-  return { steps: await findStepsOn(ctx, agents), behind: findOutdatedAgents(agents, masters) }
+  const [agentStatuses, masters] = await Promise.all([queryNodes(ctx, chosen), queryNodes(ctx, listMasterNames(ctx))])
+  return { steps: await findStepsOn(ctx, agentStatuses), behind: findOutdatedAgents(agentStatuses, masters) }
 }
 
 function findOutdatedAgents(
-  agents: readonly NodeWithStatus[],
-  masters: readonly NodeWithStatus[],
+  agentStatuses: readonly NodeWithStatus[],
+  masterStatuses: readonly NodeWithStatus[],
 ): RunningStepsAndOutdatedAgents['behind'] {
-  const masterStatus = masters[0]?.status
-  const isSame = ({ status }: NodeWithStatus) =>
+  const masterStatus = masterStatuses[0]?.status
+  const matchesFirstMaster = ({ status }: NodeWithStatus) =>
     status.version === masterStatus?.version && status.packages === masterStatus?.packages
-  const ofMasters = masterStatus?.version
-  if (ofMasters === undefined || !masters.every(isSame)) return []
-  return agents
-    .filter(agent => !isSame(agent) && !agent.status.brokenSwap)
-    .map(({ node, status }) => ({ node, version: status.version ?? 'an unknown version', ofMasters }))
+  const masterVersion = masterStatus?.version
+  if (masterVersion === undefined || !masterStatuses.every(matchesFirstMaster)) return []
+  return agentStatuses
+    .filter(agent => !matchesFirstMaster(agent) && !agent.status.brokenSwap)
+    .map(({ node, status }) => ({ node, version: status.version ?? 'an unknown version', ofMasters: masterVersion }))
 }

@@ -9,9 +9,9 @@ import { formatQueryResult } from './format-status.ts'
 
 /** Returns the stores' problems, except an unreadable main store, which `getBackupStatus` already reports. */
 export const listStoreProblems = (
-  stores: ClusterQueryResults['stores'],
+  storesResult: ClusterQueryResults['stores'],
 ): readonly NonNullable<StoreHealthStatus['problem']>[] =>
-  ((stores && getQueryValueIfAnswered(stores)) ?? []).flatMap(({ name, problem }) =>
+  ((storesResult && getQueryValueIfAnswered(storesResult)) ?? []).flatMap(({ name, problem }) =>
     problem && (name !== mainStoreName || problem.kind !== 'unreachable') ? problem : [],
   )
 
@@ -23,10 +23,10 @@ export function formatStatusBackupSection(
   { backup, stores }: Pick<ClusterQueryResults, 'backup' | 'stores'>,
   now: Date,
 ): readonly string[] {
-  const mainLines = formatQueryResult(backup, backups => formatBackupStatus(backups, now), now)
+  const mainStoreLines = formatQueryResult(backup, backupStatus => formatBackupStatus(backupStatus, now), now)
   const { name, newest } = (stores && getQueryValueIfAnswered(stores))?.find(({ hasLatest }) => hasLatest) ?? {}
-  if (!newest) return mainLines
-  const [firstLine, ...otherLines] = mainLines
+  if (!newest) return mainStoreLines
+  const [firstLine, ...otherLines] = mainStoreLines
   return [
     `${newest.backup}, ${formatAge(newest.finished, now)} old, in store ${name}`,
     `In ${mainStoreName}: ${firstLine}`,
@@ -35,10 +35,10 @@ export function formatStatusBackupSection(
 }
 
 /** Returns one line per store, or nothing for a single store that has lost no backup: `formatBackupStatus` covers that. */
-export function formatStoreStates(stores: ClusterQueryResults['stores'], now: Date): readonly string[] {
-  const states = (stores && getQueryValueIfAnswered(stores)) ?? []
-  if (states.length === 1 && states[0]?.problem?.kind !== 'lost') return []
-  return states.map(({ name, newest, problem }) => {
+export function formatStoreStates(storesResult: ClusterQueryResults['stores'], now: Date): readonly string[] {
+  const storeStatuses = (storesResult && getQueryValueIfAnswered(storesResult)) ?? []
+  if (storeStatuses.length === 1 && storeStatuses[0]?.problem?.kind !== 'lost') return []
+  return storeStatuses.map(({ name, newest, problem }) => {
     const backupText = newest ? `${newest.backup}, ${formatAge(newest.finished, now)} old` : 'no good backup'
     if (problem?.kind === 'unreachable') return `${name}: can't be read`
     return `${name}: ${backupText}${problem ? (problem.kind === 'lost' ? '; HAS LOST A BACKUP' : '; lacks the newest') : ''}`

@@ -22,15 +22,15 @@ interface HealthStrategy {
   /** Returns advice and a common reason for failures that no cause explains. */
   explainFailures(
     ctx: ClusterContext,
-    checks: readonly HealthCheckResult[],
+    checkResults: readonly HealthCheckResult[],
   ): Promise<[advice: readonly Suggestion[], reason: string | undefined]>
   /** Returns the lines below the table of a `check` that passed. */
-  formatWarnings(checks: readonly HealthCheckResult[], failOn: Severity): Promise<readonly string[]>
+  formatWarnings(checkResults: readonly HealthCheckResult[], failOn: Severity): Promise<readonly string[]>
 }
 
 /** Each query reports a failed login itself. */
-function startMasterLogins({ file, hosts }: ClusterContext, rootScripts: number): void {
-  for (const { name } of file.masters) hosts.host(name, rootScripts).catch(() => {})
+function startMasterLogins({ file, hosts }: ClusterContext, rootScriptCount: number): void {
+  for (const { name } of file.masters) hosts.host(name, rootScriptCount).catch(() => {})
 }
 
 const dcosHealth: HealthStrategy = {
@@ -43,9 +43,9 @@ const dcosHealth: HealthStrategy = {
   recordMetrics: async (ctx, environment) =>
     (await import('./record-metrics.ts')).recordMetricsAndFreeSpace(ctx, environment),
   withGauges: async history => (await import('./gauges.ts')).addPrometheusGaugeCollection(history),
-  async explainFailures(ctx, checks) {
+  async explainFailures(ctx, checkResults) {
     const { explainStrictModeFailures, suggestZookeeperRebuild } = await import('./explain-failures.ts')
-    return Promise.all([suggestZookeeperRebuild(ctx, checks), explainStrictModeFailures(ctx, checks)])
+    return Promise.all([suggestZookeeperRebuild(ctx, checkResults), explainStrictModeFailures(ctx, checkResults)])
   },
   formatWarnings: async () => [],
 }
@@ -56,8 +56,8 @@ const ensembleHealth: HealthStrategy = {
   recordMetrics: async () => {},
   withGauges: async history => ({ history, gauges: [] }),
   explainFailures: async () => [[], undefined],
-  formatWarnings: async (checks, failOn) =>
-    (await import('./report.ts')).formatAdviceForNonFatalFindings(checks, failOn, '\nWhat to do:'),
+  formatWarnings: async (checkResults, failOn) =>
+    (await import('./report.ts')).formatAdviceForNonFatalFindings(checkResults, failOn, '\nWhat to do:'),
 }
 
 export const getHealthStrategyForClusterKind = ({ file }: ClusterContext): HealthStrategy =>

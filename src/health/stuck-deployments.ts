@@ -22,21 +22,21 @@ export async function findStuckDeployments(
   deployments: readonly MarathonDeployment[],
 ): Promise<readonly StuckDeployment[]> {
   const limitMs = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
-  const overdue = deployments.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limitMs)
-  const [oldestVersion] = overdue.flatMap(({ version }) => version ?? []).toSorted()
-  if (oldestVersion === undefined) return []
+  const overdueDeployments = deployments.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limitMs)
+  const [oldestStartTime] = overdueDeployments.flatMap(({ version }) => version ?? []).toSorted()
+  if (oldestStartTime === undefined) return []
   const [waitReasons, lastGoodBackup] = await Promise.all([
     findMarathonLeader(ctx).then(
-      ({ marathon }) => findWaitingDeployments(marathon, overdue),
+      ({ marathon }) => findWaitingDeployments(marathon, overdueDeployments),
       () => [],
     ),
-    findLastBackupBefore(ctx, oldestVersion),
+    findLastBackupBefore(ctx, oldestStartTime),
   ])
-  return overdue.map(({ id, version: since = oldestVersion, affectedApps, affectedPods }) => ({
+  return overdueDeployments.map(({ id, version: since = oldestStartTime, affectedApps, affectedPods }) => ({
     id,
     since,
     apps: [...affectedApps, ...affectedPods],
-    why: waitReasons.find(entry => entry.id === id)?.reason,
+    why: waitReasons.find(waitingDeployment => waitingDeployment.id === id)?.reason,
     lastGoodBackup,
   }))
 }

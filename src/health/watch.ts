@@ -19,8 +19,8 @@ import { getHealthStrategyForClusterKind } from './strategy.ts'
  * Returns the refresh interval in seconds.
  * @throws DcosctlError USAGE
  */
-export function parseWatchIntervalSeconds(stream: { readonly isTTY?: boolean }, text: string): number {
-  if (!stream.isTTY) throw usageError('--watch needs a terminal.', suggest`print the page once:  dcosctl status`)
+export function parseWatchIntervalSeconds(outputStream: { readonly isTTY?: boolean }, text: string): number {
+  if (!outputStream.isTTY) throw usageError('--watch needs a terminal.', suggest`print the page once:  dcosctl status`)
   const intervalSeconds = parseDurationFlag('every', text)
   if (intervalSeconds < 1)
     throw usageError(`--every ${text} is too often.`, suggest`ask once a second at most:  --every 1s`)
@@ -30,53 +30,53 @@ export function parseWatchIntervalSeconds(stream: { readonly isTTY?: boolean }, 
 /** Redraws the status page until it is interrupted. Returns the last status, if there was one. */
 export async function watchStatus(
   ctx: ClusterContext,
-  stream: NodeJS.WriteStream,
+  terminal: NodeJS.WriteStream,
   intervalSeconds: number,
   { stop: interruptSignal, off }: Pick<InterruptListener, 'stop' | 'off'> = listenForInterrupts(),
 ): Promise<CollectedStatus | undefined> {
-  const stop = AbortSignal.any([interruptSignal, watchForWriteFailure(stream)])
-  const timeoutMs = intervalSeconds * 1000
+  const stopSignal = AbortSignal.any([interruptSignal, watchForWriteFailure(terminal)])
+  const intervalMs = intervalSeconds * 1000
   const { collect } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
   const cache = new QueryCache()
-  const query = (now: Date) =>
-    collect(ctx, now, { checks: 'repeated', findsChanges: true, query: cache.startRound(now, timeoutMs) })
-  const screen = openFullScreenDisplay(stream)
+  const collectStatus = (now: Date) =>
+    collect(ctx, now, { checks: 'repeated', findsChanges: true, query: cache.startRound(now, intervalMs) })
+  const screen = openFullScreenDisplay(terminal)
   let lastStatus: CollectedStatus | undefined
 
   const draw = () =>
-    screen.draw(formatWatchPage(ctx.file.cluster.name, lastStatus, { now: new Date(), intervalSeconds }, stream.rows))
-  stream.on('resize', draw)
+    screen.draw(formatWatchPage(ctx.file.cluster.name, lastStatus, { now: new Date(), intervalSeconds }, terminal.rows))
+  terminal.on('resize', draw)
   try {
     draw()
-    while (!stop.aborted) {
-      const round = pause(timeoutMs, undefined, { signal: stop }).catch(() => undefined)
-      const status = (await awaitUnlessAborted(query(new Date()), stop))?.value
+    while (!stopSignal.aborted) {
+      const intervalPause = pause(intervalMs, undefined, { signal: stopSignal }).catch(() => undefined)
+      const status = (await awaitUnlessAborted(collectStatus(new Date()), stopSignal))?.value
       if (!status) break
       lastStatus = status
       draw()
-      await round
+      await intervalPause
     }
     return lastStatus
   } finally {
-    stream.off('resize', draw)
+    terminal.off('resize', draw)
     screen.close()
     off() // Stop handling interrupts, so that a second Ctrl-C kills the process if connections don't close.
   }
 }
 
 function formatWatchPage(
-  cluster: string,
+  clusterName: string,
   status: CollectedStatus | undefined,
   { now, intervalSeconds }: { readonly now: Date; readonly intervalSeconds: number },
-  rows: number,
+  terminalHeight: number,
 ): readonly string[] {
-  const time = `${now.toISOString().slice(11, 19)} UTC`
+  const clockText = `${now.toISOString().slice(11, 19)} UTC`
   const hint = `every ${intervalSeconds} s, Ctrl-C to quit`
-  const head = [`${cluster}, ${time}`.padEnd(defaultWrapColumns - hint.length) + hint, '']
+  const headerLines = [`${clusterName}, ${clockText}`.padEnd(defaultWrapColumns - hint.length) + hint, '']
   return [
-    ...head,
+    ...headerLines,
     ...(status
-      ? fitBlocksToHeight(buildStatusBlocks(status.layOut(now)), rows - head.length)
+      ? fitBlocksToHeight(buildStatusBlocks(status.layOut(now)), terminalHeight - headerLines.length)
       : ['Asking the cluster …']),
   ]
 }

@@ -23,8 +23,8 @@ export function getLargestZnodeTreeSize(servers: readonly ZookeeperServerState[]
 
 /** Returns the current size of the tree, ignoring servers that don't answer. */
 export async function readLiveZnodeTreeSize(ctx: ClusterContext): Promise<ZnodeTreeSize> {
-  const results = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
-  return getLargestZnodeTreeSize(results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : [])))
+  const serverResults = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
+  return getLargestZnodeTreeSize(serverResults.flatMap(result => (result.status === 'fulfilled' ? [result.value] : [])))
 }
 
 /**
@@ -47,11 +47,11 @@ export function describeZnodeLoss(
   const isZxidLower =
     liveSize.zxid !== undefined && backedUp.zxid !== undefined && BigInt(liveSize.zxid) < BigInt(backedUp.zxid)
   if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(liveSize.znodes, backedUp.znodes))) return []
-  const counts = `ZooKeeper has ${liveSize.znodes} znodes; at ${formatUtcMinute(backedUp.finished)} it had ${backedUp.znodes}.`
+  const countsText = `ZooKeeper has ${liveSize.znodes} znodes; at ${formatUtcMinute(backedUp.finished)} it had ${backedUp.znodes}.`
   const zxidText = ` Its zxid is lower than in backup ${backedUp.backup} (${liveSize.zxid}, was ${backedUp.zxid}): it may have come back empty.`
   return [
     {
-      says: isZxidLower ? counts + zxidText : counts,
+      says: isZxidLower ? countsText + zxidText : countsText,
       next: [
         suggest`see what is missing:  dcosctl backup diff ${backedUp.backup}`,
         ...(isZxidLower

@@ -11,7 +11,7 @@ export const step = (id: string, title: string, action: Action): Step<Action> =>
   action,
 })
 
-export const optionalStep = (work: Step<Action>): Step<Action> => ({ ...work, optional: true })
+export const optionalStep = (baseStep: Step<Action>): Step<Action> => ({ ...baseStep, optional: true })
 
 export const gate = (id: string, title: string, check: Check, timing: GateTiming): Gate<Check> => ({
   kind: 'gate',
@@ -41,11 +41,11 @@ export const lane = (node: NodeName, parts: readonly (Step<Action> | Gate<Check>
 export function rolling(
   id: string,
   title: string,
-  rules: Omit<RollingPart<Action, Check>, 'kind' | 'id' | 'title' | 'lanes'>,
+  rolloutRules: Omit<RollingPart<Action, Check>, 'kind' | 'id' | 'title' | 'lanes'>,
   lanes: readonly Lane<Action, Check>[],
 ): RollingPart<Action, Check> {
   const named = lanes.map(({ node, parts }) => ({ node, parts: parts.map(part => prefixId(`${id}/${node}`, part)) }))
-  return { kind: 'rolling', id, title, ...rules, lanes: named }
+  return { kind: 'rolling', id, title, ...rolloutRules, lanes: named }
 }
 
 /** Builds a stage and prefixes the ids of its steps and gates. `nonEmptyStages` leaves out stages without parts. */
@@ -60,4 +60,4 @@ export const nonEmptyStages = (...stages: readonly Stage<Action, Check>[]): read
 
 /** Drops the texts whose condition is false: `omitFalse(count > 0 && 'some failed')`. */
 export const omitFalse = <T>(...items: readonly (T | false)[]): readonly T[] =>
-  items.filter((note): note is T => note !== false)
+  items.filter((item): item is T => item !== false)

@@ -33,15 +33,15 @@ interface Sequence {
 function sequenceOf(parts: readonly DcosPart[]): Sequence {
   const work: Sequence['work'][number][] = []
   const gates: Gate<Check>[][] = [[]]
-  const add = (workItem: Sequence['work'][number]) => {
+  const addWorkItem = (workItem: Sequence['work'][number]) => {
     work.push(workItem)
     gates.push([])
   }
   const flatParts = parts.flatMap(part => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]))
   for (const part of flatParts) {
     if (part.kind === 'gate') gates.at(-1)?.push(part)
-    else if (part.kind === 'step') add({ id: part.id, action: part.action })
-    else add({ id: part.id, rolling: part })
+    else if (part.kind === 'step') addWorkItem({ id: part.id, action: part.action })
+    else addWorkItem({ id: part.id, rolling: part })
   }
   return { work, gates }
 }
@@ -49,20 +49,20 @@ function sequenceOf(parts: readonly DcosPart[]): Sequence {
 function sequenceDifferences(
   label: string,
   savedParts: readonly DcosPart[],
-  nowParts: readonly DcosPart[],
+  freshParts: readonly DcosPart[],
 ): readonly string[] {
   const savedSequence = sequenceOf(savedParts)
-  const fresh = sequenceOf(nowParts)
-  const ids = ({ work }: Sequence) =>
-    work.map(({ id, ...item }) => ({ id, ...('action' in item && { do: item.action.do }) }))
+  const fresh = sequenceOf(freshParts)
+  const listWorkIds = ({ work }: Sequence) =>
+    work.map(({ id, ...workItem }) => ({ id, ...('action' in workItem && { do: workItem.action.do }) }))
   if (savedSequence.work.length !== fresh.work.length) {
-    const stepDiffs = listDifferences(`${label}: steps`, ids(savedSequence), ids(fresh))
+    const stepDiffs = listDifferences(`${label}: steps`, listWorkIds(savedSequence), listWorkIds(fresh))
     return stepDiffs.length > 0
       ? stepDiffs
       : [`${label}: steps are ${savedSequence.work.length} in the plan, and would be ${fresh.work.length} now`]
   }
   return [
-    ...savedSequence.work.flatMap((item, index) => workDifferences(item, fresh.work[index])),
+    ...savedSequence.work.flatMap((savedItem, index) => workDifferences(savedItem, fresh.work[index])),
     ...savedSequence.gates.flatMap((gates, i) => gates.flatMap(gate => gateDifferences(gate, fresh.gates[i] ?? []))),
   ]
 }
@@ -83,15 +83,15 @@ function workDifferences(
 
 /** Reports a gate of the saved plan that is no longer checked at the same place, or has become easier to override. */
 function gateDifferences({ id, check, noOverride }: Gate<Check>, newGates: readonly Gate<Check>[]): readonly string[] {
-  const matches = newGates.filter(gate => gate.check.ask === check.ask)
-  if (matches.length === 0) return [`${id} is in the plan, and would not be asked there now`]
-  return noOverride === undefined || matches.some(gate => gate.noOverride !== undefined)
+  const matchingGates = newGates.filter(newGate => newGate.check.ask === check.ask)
+  if (matchingGates.length === 0) return [`${id} is in the plan, and would not be asked there now`]
+  return noOverride === undefined || matchingGates.some(newGate => newGate.noOverride !== undefined)
     ? []
     : [`${id} can't be overridden in the plan, and could be now`]
 }
 
 function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly string[] {
-  const limits = ({ order, atMost, canaries, soak, budget, zones }: DcosRolling) => ({
+  const pickLimits = ({ order, atMost, canaries, soak, budget, zones }: DcosRolling) => ({
     order,
     atMost,
     canaries,
@@ -102,10 +102,10 @@ function rollingDifferences(oldPart: DcosRolling, fresh: DcosRolling): readonly 
   // Ignore the order of masters: it is decided during the run, as leaders change.
   const lanes = ({ order, lanes }: DcosRolling) =>
     order === 'as-listed' ? lanes : lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1))
-  const nodes = (rollingPart: DcosRolling) => lanes(rollingPart).map(({ node }) => node)
-  const nodeDiffs = listDifferences(oldPart.id, nodes(oldPart), nodes(fresh))
+  const listNodes = (rollingPart: DcosRolling) => lanes(rollingPart).map(({ node }) => node)
+  const nodeDiffs = listDifferences(oldPart.id, listNodes(oldPart), listNodes(fresh))
   return [
-    ...differences(oldPart.id, limits(oldPart), limits(fresh)),
+    ...differences(oldPart.id, pickLimits(oldPart), pickLimits(fresh)),
     ...nodeDiffs,
     ...(nodeDiffs.length > 0
       ? []
@@ -138,12 +138,12 @@ const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.t
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
 function objectDifferences(oldValue: unknown, newValue: unknown): readonly string[] {
-  const toMap = (list: unknown) => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster))
-  const freshByName = toMap(newValue)
-  return [...toMap(oldValue)].flatMap(([name, savedObject]) =>
-    freshByName.has(name)
-      ? differences(name, savedObject, freshByName.get(name))
-      : [`${name} is in the plan, and would not be now`],
+  const indexByName = (objects: unknown) => new Map((Array.isArray(objects) ? objects : []).map(withoutItsMaster))
+  const freshByName = indexByName(newValue)
+  return [...indexByName(oldValue)].flatMap(([objectName, savedObject]) =>
+    freshByName.has(objectName)
+      ? differences(objectName, savedObject, freshByName.get(objectName))
+      : [`${objectName} is in the plan, and would not be now`],
   )
 }
 
@@ -151,24 +151,24 @@ function objectDifferences(oldValue: unknown, newValue: unknown): readonly strin
  * Returns a backup object's name and fields without the master that it is read from. Replicated logs are named after
  * that master, so it is replaced in their names too.
  */
-function withoutItsMaster(object: unknown): readonly [string, unknown] {
-  if (!isRecord(object)) return [String(object), object]
-  const { from: _from, orElse: _orElse, name, ...rest } = object
-  return [String(name).replace(/^replicated-log\/.*(?=\.tar$)/, 'replicated-log/MASTER'), rest]
+function withoutItsMaster(backupObject: unknown): readonly [string, unknown] {
+  if (!isRecord(backupObject)) return [String(backupObject), backupObject]
+  const { from: _from, orElse: _orElse, name, ...otherFields } = backupObject
+  return [String(name).replace(/^replicated-log\/.*(?=\.tar$)/, 'replicated-log/MASTER'), otherFields]
 }
 
 function listDifferences(label: string, savedItems: readonly unknown[], fresh: readonly unknown[]): readonly string[] {
   const savedByName = byName(savedItems)
   const freshByName = byName(fresh)
-  const hasParts = [...savedItems, ...fresh].some(isRecord)
-  const qualify = (name: string) => (hasParts ? name : `${label}: ${name}`)
+  const hasRecordItems = [...savedItems, ...fresh].some(isRecord)
+  const qualify = (itemName: string) => (hasRecordItems ? itemName : `${label}: ${itemName}`)
   const itemDiffs = [
     ...[...freshByName].flatMap(([name, item]) =>
       savedByName.has(name) ? differences(name, savedByName.get(name), item) : [`${qualify(name)} is not in the plan`],
     ),
     ...[...savedByName.keys()]
-      .filter(name => !freshByName.has(name))
-      .map(name => `${qualify(name)} is in the plan, and would not be now`),
+      .filter(itemName => !freshByName.has(itemName))
+      .map(itemName => `${qualify(itemName)} is in the plan, and would not be now`),
   ]
   if (itemDiffs.length > 0) return itemDiffs
   if (savedItems.length !== fresh.length)
@@ -195,13 +195,13 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 /** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
 export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: DcosPlan): DcosPlan {
-  const limits = new Map<string, string>()
-  for (const part of listTopLevelParts(savedPlan)) {
-    const limit = limitOf(part)
-    if (limit !== undefined) limits.set(part.id, limit)
+  const savedLimitById = new Map<string, string>()
+  for (const savedPart of listTopLevelParts(savedPlan)) {
+    const savedZxidLimit = limitOf(savedPart)
+    if (savedZxidLimit !== undefined) savedLimitById.set(savedPart.id, savedZxidLimit)
   }
   const applyLimit = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
-    const savedLimit = limits.get(part.id)
+    const savedLimit = savedLimitById.get(part.id)
     const freshLimit = limitOf(part)
     if (savedLimit === undefined || freshLimit === undefined || BigInt(savedLimit) >= BigInt(freshLimit)) return part
     if (part.kind === 'step' && part.action.do === 'restore-subtree')

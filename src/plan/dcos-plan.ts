@@ -14,9 +14,9 @@ const schema = createPlanSchema<Action, Check>(actionSchema, checkSchema)
  * @throws Error that names the first difference from a plan of this version
  */
 export function parsePlan(json: unknown): DcosPlan {
-  const parsed = schema.safeParse(json)
-  if (parsed.success) return parsed.data
-  const [issue] = parsed.error.issues
+  const parseResult = schema.safeParse(json)
+  if (parseResult.success) return parseResult.data
+  const [issue] = parseResult.error.issues
   throw new Error(
     `it is not a plan of this version of dcosctl: ${issue?.path.join('.') || 'its top level'}: ${issue?.message}`,
   )

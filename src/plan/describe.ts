@@ -45,7 +45,7 @@ function listLines(action: Action): readonly Line[] {
         ...action.command
           .trimEnd()
           .split('\n')
-          .map(line => `$ ${line}`),
+          .map(commandLine => `$ ${commandLine}`),
       ]
     }
     case 'configure-member':
@@ -57,25 +57,25 @@ function listLines(action: Action): readonly Line[] {
       ]
     case 'copy-installation':
       return [
-        ...Map.groupBy([...action.copy.files, ...action.copy.unitFiles], path => path.replace(/\/[^/]*$/, '')),
-      ].map(([folder, paths]) => `${folder}: ${paths.map(path => path.slice(folder.length + 1)).join(', ')}`)
+        ...Map.groupBy([...action.copy.files, ...action.copy.unitFiles], filePath => filePath.replace(/\/[^/]*$/, '')),
+      ].map(([folder, filePaths]) => `${folder}: ${filePaths.map(path => path.slice(folder.length + 1)).join(', ')}`)
     case 'set-server-list':
       return formatServerList(action.list).map(detail)
     case 'reconfig':
       return formatServerList(action.to).map(detail)
     case 'add-settings':
       return [
-        ...action.lines.map(line => `add ${line}`),
+        ...action.lines.map(settingLine => `add ${settingLine}`),
         ...(action.logback ? ['write a logback.xml that prints from INFO on, if there is none'] : []),
       ]
     case 'remove-settings':
-      return action.lines.map(line => `remove ${line}`)
+      return action.lines.map(settingLine => `remove ${settingLine}`)
     case 'install-node':
       return [`script ${action.url} ${action.role}`, detail(`sha256 ${action.sha256}`)]
     case 'save-master-data':
       return [action.kinds.join(', ')]
     case 'prepare-data-folders':
-      return action.startsEmpty.map(name => `move the database of ${name === 'iam' ? 'IAM' : name} aside`)
+      return action.startsEmpty.map(service => `move the database of ${service === 'iam' ? 'IAM' : service} aside`)
     case 'lay-survivor-data':
       return [`the newest that is saved on ${action.survivors.join(', ')}`, ...describeEdits(action.edits)]
     case 'restore-master-files':
@@ -181,9 +181,9 @@ function listLines(action: Action): readonly Line[] {
 
 /** Lists the items, biggest first: `a1: 12, 2100 MiB: redis:5, nginx:1.19, mysql:8 and 9 more`. */
 function describeItems({ node, items }: ActionOf<'free-disk'>['nodes'][number]): string {
-  const names = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
+  const itemLabels = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
   const mebibytes = Math.ceil(items.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20)
-  return `${node}: ${items.length}, ${mebibytes} MiB: ${formatShortList(names, ', ', 3)}`
+  return `${node}: ${items.length}, ${mebibytes} MiB: ${formatShortList(itemLabels, ', ', 3)}`
 }
 
 const describeArchive = ({ source, sha512 }: PinnedArchive): readonly Line[] => [
@@ -200,8 +200,8 @@ const describeSource = ({ store, backup, object, sha256 }: PinnedBackupObject): 
 
 function describeEdits(edits: ZnodeEdits | undefined): readonly string[] {
   if (!edits) return []
-  const paths = [...edits.set.map(({ path }) => path), ...edits.leaveOut, ...edits.keep]
-  return [`with changes that applications need, in ${formatShortList(paths)}`]
+  const editedPaths = [...edits.set.map(({ path }) => path), ...edits.leaveOut, ...edits.keep]
+  return [`with changes that applications need, in ${formatShortList(editedPaths)}`]
 }
 
 const describeEncryption = ({ encryption }: ActionOf<'take-backup' | 'take-second-backup'>): string =>

@@ -17,8 +17,8 @@ export function estimateRollingSeconds(
   { nodes, each }: RollingTimeEstimate,
 ): number {
   const canaryCount = Math.min(canaries, nodes)
-  const otherCount = nodes - canaryCount
-  return (canaryCount + Math.ceil(otherCount / atMost)) * each + (canaryCount > 0 && otherCount > 0 ? soak : 0)
+  const nonCanaryCount = nodes - canaryCount
+  return (canaryCount + Math.ceil(nonCanaryCount / atMost)) * each + (canaryCount > 0 && nonCanaryCount > 0 ? soak : 0)
 }
 
 /** Formats a duration like `about 40 min`. Rounds to minutes, or to five minutes from an hour on. */
@@ -33,27 +33,27 @@ export function formatApproximateDuration(seconds: number): string {
 export function describePlanEstimate(
   plan: Plan,
 ): { readonly total: string; readonly lines: readonly string[] } | undefined {
-  const parts = listRollingParts(plan).flatMap(rollingPart => {
+  const estimatedParts = listRollingParts(plan).flatMap(rollingPart => {
     const estimate = plan.estimates?.find(({ of }) => of === rollingPart.id)
     return estimate && estimate.nodes > 0
       ? [{ rolling: rollingPart, estimate, seconds: estimateRollingSeconds(rollingPart, estimate) }]
       : []
   })
-  if (parts.length === 0) return undefined
-  const lines = parts.map(({ rolling, estimate: { nodes, each, run }, seconds }) => {
+  if (estimatedParts.length === 0) return undefined
+  const partLines = estimatedParts.map(({ rolling, estimate: { nodes, each, run }, seconds }) => {
     const perNodeText = each < 90 ? `${Math.round(each)} s` : `${Math.round(each / 60)} min`
-    const reason = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
+    const sourceText = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
     const soakText = rolling.soak > 0 && rolling.canaries > 0 && nodes > rolling.canaries ? ', and the soak' : ''
-    return `${rolling.title}: ${formatApproximateDuration(seconds)} for ${nodes}, ${rolling.atMost} at a time${soakText}; each takes ${perNodeText}, ${reason}.`
+    return `${rolling.title}: ${formatApproximateDuration(seconds)} for ${nodes}, ${rolling.atMost} at a time${soakText}; each takes ${perNodeText}, ${sourceText}.`
   })
-  const stopHint = parts.length > 1 ? ', best when the masters are done' : ''
-  const basis = parts.some(({ estimate }) => estimate.run === undefined)
+  const stopHint = estimatedParts.length > 1 ? ', best when the masters are done' : ''
+  const basisSentence = estimatedParts.some(({ estimate }) => estimate.run === undefined)
     ? 'This is a guess until a run is timed'
     : 'This is based on earlier runs'
   return {
-    total: `${formatApproximateDuration(parts.reduce((sum, { seconds }) => sum + seconds, 0)).replace('about', 'About')} for all nodes. ${basis}.`,
+    total: `${formatApproximateDuration(estimatedParts.reduce((sum, { seconds }) => sum + seconds, 0)).replace('about', 'About')} for all nodes. ${basisSentence}.`,
     lines: [
-      ...lines,
+      ...partLines,
       `You can stop with Ctrl-C after any node${stopHint}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,
     ],
   }

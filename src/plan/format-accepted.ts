@@ -2,5 +2,5 @@
 import { type ShellCommand, shell } from '../base/text/suggestion.ts'
 import type { AcceptedRisk } from './types.ts'
 
-export const formatAcceptFlags = (accepted: readonly AcceptedRisk[]): ShellCommand[] =>
-  accepted.length === 0 ? [] : [...accepted.map(({ what }) => shell`--accept ${what}`), shell`--reason '…'`]
+export const formatAcceptFlags = (acceptedRisks: readonly AcceptedRisk[]): ShellCommand[] =>
+  acceptedRisks.length === 0 ? [] : [...acceptedRisks.map(({ what }) => shell`--accept ${what}`), shell`--reason '…'`]

@@ -7,20 +7,20 @@ export interface KafkaBrokerHost {
 }
 
 /** Returns undefined if the value is malformed. A host that is repeated gets the folders of all its entries. */
-export function parseKafkaBrokers(value: string): readonly KafkaBrokerHost[] | undefined {
-  const entries = value.split(/,(?! *\/)/).map(entry => /^ *(\w[\w.-]*)(?::(\/\P{Cc}*))?$/u.exec(entry))
-  const hosts = new Map<string, readonly string[]>()
-  for (const entry of entries) {
-    if (!entry) return undefined
-    const [, host = '', list = ''] = entry
-    const knownFolders = hosts.get(host)
-    const folders = splitKafkaLogDirs(list)
+export function parseKafkaBrokers(flagValue: string): readonly KafkaBrokerHost[] | undefined {
+  const entryMatches = flagValue.split(/,(?! *\/)/).map(entry => /^ *(\w[\w.-]*)(?::(\/\P{Cc}*))?$/u.exec(entry))
+  const foldersByHost = new Map<string, readonly string[]>()
+  for (const entryMatch of entryMatches) {
+    if (!entryMatch) return undefined
+    const [, host = '', logDirsText = ''] = entryMatch
+    const knownFolders = foldersByHost.get(host)
+    const folders = splitKafkaLogDirs(logDirsText)
     if (knownFolders && (knownFolders.length === 0 || folders.length === 0)) return undefined
-    hosts.set(host, [...(knownFolders ?? []), ...folders])
+    foldersByHost.set(host, [...(knownFolders ?? []), ...folders])
   }
-  return [...hosts].map(([host, folders]) => ({ host, folders }))
+  return [...foldersByHost].map(([host, folders]) => ({ host, folders }))
 }
 
 /** Splits a value of log.dirs as Kafka does. */
-export const splitKafkaLogDirs = (list: string): readonly string[] =>
-  list.split(',').flatMap(folder => folder.trim() || [])
+export const splitKafkaLogDirs = (logDirsText: string): readonly string[] =>
+  logDirsText.split(',').flatMap(folder => folder.trim() || [])

@@ -11,8 +11,8 @@ export function inferPlanCommandLineOptions({ madeFrom, stages }: DcosPlan): rea
   if (madeFrom) return [madeFrom]
   const actions = listActions({ stages })
   for (const action of actions) {
-    const options = optionsFor(action, actions)
-    if (options.length > 0) return options
+    const candidateOptions = optionsFor(action, actions)
+    if (candidateOptions.length > 0) return candidateOptions
   }
   return []
 }
@@ -34,7 +34,7 @@ function optionsFor(action: Action, actions: readonly Action[]): readonly PlanCo
       return [restore(source, `path:${path}`, { at, how, into: into === path ? null : into })]
     }
     case 'put-job':
-      return modes.map(mode => restore(action.source, 'metronome', { how: mode }))
+      return modes.map(restoreMode => restore(action.source, 'metronome', { how: restoreMode }))
     case 'put-app': {
       const { source } = action
       if (!('backup' in source)) return []
@@ -47,11 +47,11 @@ function optionsFor(action: Action, actions: readonly Action[]): readonly PlanCo
 }
 
 function restore(
-  source: { readonly backup: string; readonly identity: string | null } | null,
+  backupSource: { readonly backup: string; readonly identity: string | null } | null,
   only: string,
   overrides: Partial<Pick<Restore, 'at' | 'into' | 'how' | 'node'>> = {},
 ): Restore {
-  const { backup = null, identity = null } = source ?? {}
+  const { backup = null, identity = null } = backupSource ?? {}
   return { command: 'restore', backup, identity, only, at: null, into: null, how: 'merge', node: null, ...overrides }
 }
 
@@ -59,10 +59,10 @@ function restore(
  * Returns the `--only` values that cover all of these apps: each enclosing group from the root down, and a single app
  * itself.
  */
-function listEnclosingScopes(ids: readonly string[]): readonly string[] {
-  const [firstId = '', ...otherIds] = ids
+function listEnclosingScopes(appIds: readonly string[]): readonly string[] {
+  const [firstId = '', ...otherIds] = appIds
   const groups = firstId.split('/').slice(1)
   return ['marathon', ...groups.map((_, index) => `marathon:/${groups.slice(0, index + 1).join('/')}`)].filter(scope =>
-    otherIds.every(id => scope === 'marathon' || id.startsWith(`${scope.slice('marathon:'.length)}/`)),
+    otherIds.every(appId => scope === 'marathon' || appId.startsWith(`${scope.slice('marathon:'.length)}/`)),
   )
 }

@@ -29,12 +29,12 @@ const additions: readonly (readonly PartName[])[] = [
 /** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
 export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPlan, rows = additions): DcosPlan {
   const approvedNames = listActionAndCheckNames(savedPlan)
-  const omittedNames = new Set(rows.filter(row => !row.some(name => approvedNames.has(name))).flat())
-  const isKept = (part: Step<Action> | Gate<Check>) => !omittedNames.has(getName(part))
+  const omittedNames = new Set(rows.filter(featureParts => !featureParts.some(name => approvedNames.has(name))).flat())
+  const isPartKept = (part: Step<Action> | Gate<Check>) => !omittedNames.has(getName(part))
   const pruneLanePart = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] => {
-    if (part.kind !== 'during') return isKept(part) ? [part] : []
-    const parts = part.parts.filter(isKept)
-    return isKept(part.open) ? [{ ...part, parts }] : parts
+    if (part.kind !== 'during') return isPartKept(part) ? [part] : []
+    const parts = part.parts.filter(isPartKept)
+    return isPartKept(part.open) ? [{ ...part, parts }] : parts
   }
   const prunePart = (part: DcosPart): readonly DcosPart[] => {
     if (part.kind !== 'rolling') return pruneLanePart(part)
@@ -45,8 +45,8 @@ export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPl
     const parts = stage.parts.flatMap(prunePart)
     return parts.length === 0 || losesAllSteps(stage.parts, parts) ? [] : [{ ...stage, parts }]
   })
-  const leftOut = newPlan.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
-  const notes = leftOut.map(({ title }) => `Not done, because an earlier version made the plan: ${title}.`)
+  const omittedStages = newPlan.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
+  const notes = omittedStages.map(({ title }) => `Not done, because an earlier version made the plan: ${title}.`)
   return { ...newPlan, stages, ...(notes.length > 0 && { reportNotes: [...(newPlan.reportNotes ?? []), ...notes] }) }
 }
 
@@ -71,9 +71,9 @@ const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook
  * Adds the `lock` field to a plan from an older version. Other input is returned unchanged, for the schema to validate.
  */
 export function addLockFieldToOldPlan(json: unknown): unknown {
-  const parsed = olderPlan.safeParse(json)
-  if (!parsed.success || 'lock' in parsed.data) return json
-  const { kind, ...plan } = parsed.data
+  const parseResult = olderPlan.safeParse(json)
+  if (!parseResult.success || 'lock' in parseResult.data) return json
+  const { kind, ...plan } = parseResult.data
   const isAtRest = kind === 'reading' && JSON.stringify(plan.stages).includes('"zookeeper-files-at-rest"')
   return { ...plan, lock: isAtRest ? 'reading-without-zookeeper' : (getRunbookTraits(plan).lockInOlderPlans ?? kind) }
 }

@@ -8,18 +8,18 @@ import {
   shell,
 } from '../base/text/suggestion.ts'
 
-export const buildGateOverrideCommand = (gate: string): ShellCommand =>
-  shell`dcosctl run resume --override ${gate} --reason '…'`
+export const buildGateOverrideCommand = (gateId: string): ShellCommand =>
+  shell`dcosctl run resume --override ${gateId} --reason '…'`
 
 /** Stands for the id of the gate in a check's suggestion, since a check does not know it. */
 const gatePlaceholder = 'GATE'
 
 export const gateOverrideCommandTemplate = buildGateOverrideCommand(gatePlaceholder)
 
-export const fillInGateId = (suggestion: Suggestion, gate: string): Suggestion =>
+export const fillInGateId = (suggestion: Suggestion, gateId: string): Suggestion =>
   offersOverride(suggestion)
     ? changeSuggestedCommand(suggestion, args =>
-        args.flatMap(arg => (arg === gatePlaceholder ? shell`${gate}`.args : arg)),
+        args.flatMap(arg => (arg === gatePlaceholder ? shell`${gateId}`.args : arg)),
       )
     : suggestion
 

@@ -24,15 +24,15 @@ function findIncrementedPart(name: string, nextName: string): number | undefined
 
 /** Replaces three or more consecutive names with a range such as `a1 to a20`, and keeps the order. */
 export function collapseNameRanges(names: readonly string[]): readonly string[] {
-  const runs: Run[] = []
+  const nameRanges: Run[] = []
   for (const name of names) {
-    const run = runs.at(-1)
-    const counts = run && findIncrementedPart(run.last, name)
-    if (run && counts !== undefined && (run.counts ?? counts) === counts) {
-      Object.assign(run, { last: name, length: run.length + 1, counts })
-    } else runs.push({ first: name, last: name, length: 1 })
+    const lastRange = nameRanges.at(-1)
+    const counts = lastRange && findIncrementedPart(lastRange.last, name)
+    if (lastRange && counts !== undefined && (lastRange.counts ?? counts) === counts) {
+      Object.assign(lastRange, { last: name, length: lastRange.length + 1, counts })
+    } else nameRanges.push({ first: name, last: name, length: 1 })
   }
-  return runs.flatMap(({ first, last, length }) =>
+  return nameRanges.flatMap(({ first, last, length }) =>
     length > 2 ? [`${first} to ${last}`] : length === 2 ? [first, last] : [first],
   )
 }

@@ -214,4 +214,4 @@ export function getFailureTexts(plan: { readonly runbook: string }): FailureText
 }
 
 /** Goes by the name instead of the table, so that the lock of a newer release's restore counts too. */
-export const isRestoreRunbook = (runbook: string): boolean => runbook.startsWith('restore')
+export const isRestoreRunbook = (runbookName: string): boolean => runbookName.startsWith('restore')

@@ -32,36 +32,36 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
   action: z.ZodType<A>,
   check: z.ZodType<C>,
 ): z.ZodType<Plan<A, C>> {
-  const idAndTitle = { id: singleLineSchema, title: singleLineSchema }
-  const step = z.strictObject({
+  const commonFields = { id: singleLineSchema, title: singleLineSchema }
+  const stepSchema = z.strictObject({
     kind: z.literal('step'),
-    ...idAndTitle,
+    ...commonFields,
     action,
     optional: z.literal(true).exactOptional(),
     isHook: z.literal(true).exactOptional(),
   } satisfies Fields<Step<A>>)
-  const gate = z.strictObject({
+  const gateSchema = z.strictObject({
     kind: z.literal('gate'),
-    ...idAndTitle,
+    ...commonFields,
     check,
     patience,
     noOverride: singleLineSchema.exactOptional(),
   } satisfies Fields<Gate<C>>)
-  const during = z.strictObject({
+  const duringSchema = z.strictObject({
     kind: z.literal('during'),
-    ...idAndTitle,
-    open: step,
-    parts: z.array(z.discriminatedUnion('kind', [step, gate])),
-    close: step,
+    ...commonFields,
+    open: stepSchema,
+    parts: z.array(z.discriminatedUnion('kind', [stepSchema, gateSchema])),
+    close: stepSchema,
   } satisfies Fields<DuringBlock<A, C>>)
-  const lane = z.strictObject({
+  const laneSchema = z.strictObject({
     node: nodeNameSchema,
-    parts: z.array(z.discriminatedUnion('kind', [step, gate, during])),
+    parts: z.array(z.discriminatedUnion('kind', [stepSchema, gateSchema, duringSchema])),
   } satisfies Fields<Lane<A, C>>)
-  const rolling = z
+  const rollingSchema = z
     .strictObject({
       kind: z.literal('rolling'),
-      ...idAndTitle,
+      ...commonFields,
       order: z.enum(['as-listed', 'by-rank', 'any']),
       atMost: z.int().min(1),
       canaries: count,
@@ -69,14 +69,14 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
       budget: z.strictObject({ failures: count }),
       patience,
       zones: z.array(z.strictObject({ name: singleLineSchema, nodes: z.array(nodeNameSchema) })).exactOptional(),
-      lanes: z.array(lane),
+      lanes: z.array(laneSchema),
     } satisfies Fields<RollingPart<A, C>>)
     .refine(({ order, atMost }) => order !== 'by-rank' || atMost === 1, 'nodes by rank go one at a time, atMost is 1')
-  const stage = z.strictObject({
-    ...idAndTitle,
-    parts: z.array(z.discriminatedUnion('kind', [step, gate, during, rolling])),
+  const stageSchema = z.strictObject({
+    ...commonFields,
+    parts: z.array(z.discriminatedUnion('kind', [stepSchema, gateSchema, duringSchema, rollingSchema])),
   } satisfies Fields<Stage<A, C>>)
-  const plan = z.strictObject({
+  const planSchema = z.strictObject({
     format: z.literal(1),
     runbook: storedRunbookNameSchema,
     lock: requiredLockKindSchema,
@@ -93,8 +93,8 @@ export function createPlanSchema<A extends ActionData, C extends CheckData>(
     keyNotes: z.array(z.strictObject({ topic: z.enum(noteTopics), text: z.string() })).exactOptional(),
     reportNotes: z.array(z.string()).exactOptional(),
     accepted: z.array(acceptedRiskSchema),
-    stages: z.array(stage),
+    stages: z.array(stageSchema),
     madeFrom: planCommandLineOptionsSchema.exactOptional(),
   } satisfies Fields<Plan<A, C>>)
-  return z.preprocess(addLockFieldToOldPlan, plan)
+  return z.preprocess(addLockFieldToOldPlan, planSchema)
 }

@@ -4,17 +4,17 @@ import type { ListedServer, ServerList } from './membership-actions.ts'
 /** The part of a list that decides the quorums. */
 export type ServerRoles = readonly Pick<ListedServer, 'id' | 'isObserver' | 'group' | 'weight'>[]
 
-export const listVoters = <S extends ServerRoles[number]>(list: readonly S[]): readonly S[] =>
-  list.filter(({ isObserver }) => !isObserver)
+export const listVoters = <S extends ServerRoles[number]>(servers: readonly S[]): readonly S[] =>
+  servers.filter(({ isObserver }) => !isObserver)
 
-export const hasGroups = (list: ServerRoles): boolean =>
-  listVoters(list).some(({ group, weight }) => group !== 0 || weight !== 1)
+export const hasGroups = (servers: ServerRoles): boolean =>
+  listVoters(servers).some(({ group, weight }) => group !== 0 || weight !== 1)
 
 /** Leaves out the hosts, since a server may name itself 0.0.0.0. A server that is alone needs no line. */
-export function describeServerRoles(list: ServerRoles): string {
-  if (list.length <= 1) return 'no other server'
-  const ids = list.map(({ id, isObserver }) => (isObserver ? `${id} (observer)` : id))
-  return [`servers ${ids.join(', ')}`, ...[...formatGroupKeys(list)].map(entry => entry.join('='))].join(', ')
+export function describeServerRoles(servers: ServerRoles): string {
+  if (servers.length <= 1) return 'no other server'
+  const labels = servers.map(({ id, isObserver }) => (isObserver ? `${id} (observer)` : id))
+  return [`servers ${labels.join(', ')}`, ...[...formatGroupKeys(servers)].map(setting => setting.join('='))].join(', ')
 }
 
 export const haveSameRoles = (a: ServerRoles, b: ServerRoles): boolean =>
@@ -24,7 +24,7 @@ export function formatGroupKeys(list: ServerRoles): ReadonlyMap<string, string> 
   const voters = hasGroups(list) ? listVoters(list) : []
   const groups = [...Map.groupBy(voters, ({ group }) => group)]
   return new Map([
-    ...groups.map(([group, servers]) => [`group.${group}`, servers.map(({ id }) => id).join(':')] as const),
+    ...groups.map(([groupId, servers]) => [`group.${groupId}`, servers.map(({ id }) => id).join(':')] as const),
     ...voters.filter(({ weight }) => weight !== 1).map(({ id, weight }) => [`weight.${id}`, `${weight}`] as const),
   ])
 }
@@ -33,11 +33,11 @@ export const formatHost = (host: string): string => (host.includes(':') ? `[${ho
 
 export function formatServerLine(server: ListedServer): string {
   const { id, host, quorumPort, electionPort, isObserver, clientHost, clientPort } = server
-  const clientAddress = clientPort ? `;${clientHost ? `${formatHost(clientHost)}:` : ''}${clientPort}` : ''
-  return `server.${id}=${formatHost(host)}:${quorumPort}:${electionPort}${isObserver ? ':observer' : ''}${clientAddress}`
+  const clientSuffix = clientPort ? `;${clientHost ? `${formatHost(clientHost)}:` : ''}${clientPort}` : ''
+  return `server.${id}=${formatHost(host)}:${quorumPort}:${electionPort}${isObserver ? ':observer' : ''}${clientSuffix}`
 }
 
 export const formatServerList = (list: ServerList): readonly string[] => [
   ...list.map(formatServerLine),
-  ...[...formatGroupKeys(list)].map(entry => entry.join('=')),
+  ...[...formatGroupKeys(list)].map(groupSetting => groupSetting.join('=')),
 ]

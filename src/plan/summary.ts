@@ -27,19 +27,19 @@ interface Row {
 /** Returns the title and the summary in at most 20 lines, and then what did not fit. */
 export function formatPlanSummary(plan: DcosPlan): readonly string[] {
   const titles = [plan.title, `Cluster ${plan.cluster.name}, id ${plan.cluster.id}`]
-  const head = [...titles.flatMap(title => wrapText(title, defaultWrapColumns)), '']
-  const estimate = describePlanEstimate(plan)
+  const headingLines = [...titles.flatMap(title => wrapText(title, defaultWrapColumns)), '']
+  const timeEstimate = describePlanEstimate(plan)
   const rows = [
     ...noteTopics.map(topic => buildRow(plan, topic)),
-    { label: 'Takes', paragraphs: estimate ? [wrapCell(estimate.total)] : [] },
+    { label: 'Takes', paragraphs: timeEstimate ? [wrapCell(timeEstimate.total)] : [] },
   ]
-  const heights = fitRows(rows, maxSummaryLines - head.length)
-  const firstLines = rows.flatMap((row, index) => formatRow(row, 0, heights[index]))
-  const otherLines = rows.flatMap((row, index) => formatRow(row, heights[index]))
+  const rowHeights = fitRows(rows, maxSummaryLines - headingLines.length)
+  const fittingLines = rows.flatMap((row, index) => formatRow(row, 0, rowHeights[index]))
+  const overflowLines = rows.flatMap((row, index) => formatRow(row, rowHeights[index]))
   return [
-    ...head,
-    ...(firstLines.length > 0 ? [...firstLines, ''] : []),
-    ...(otherLines.length > 0 ? ['Summary, continued', ...otherLines, ''] : []),
+    ...headingLines,
+    ...(fittingLines.length > 0 ? [...fittingLines, ''] : []),
+    ...(overflowLines.length > 0 ? ['Summary, continued', ...overflowLines, ''] : []),
   ]
 }
 
@@ -52,12 +52,12 @@ export function formatPlanWarnings(plan: DcosPlan): readonly string[] {
 function buildRow(plan: DcosPlan, topic: NoteTopic): Row {
   const { summaryTopic = 'change', fixedNotes = [] } = getRunbookTraits(plan)
   const notes = [...(plan.keyNotes ?? []), ...fixedNotes]
-  const texts = new Set(notes.filter(note => note.topic === topic).map(({ text }) => text))
+  const noteTexts = new Set(notes.filter(note => note.topic === topic).map(({ text }) => text))
   return {
     label: labels[topic],
     paragraphs: [
       ...(topic === summaryTopic ? wrapSummaryField(plan) : []),
-      ...[...texts].map(text => wrapCell(String(parseStoredSuggestion(text)))),
+      ...[...noteTexts].map(noteText => wrapCell(String(parseStoredSuggestion(noteText)))),
     ],
   }
 }
@@ -65,26 +65,26 @@ function buildRow(plan: DcosPlan, topic: NoteTopic): Row {
 /** Keeps the title with its first line, and leaves out the lines that have a row of their own. */
 function wrapSummaryField({ summary, keyNotes = [] }: DcosPlan): readonly Paragraph[] {
   if (!summary) return []
-  const [first, ...others] = summary.lines
+  const [firstBullet, ...others] = summary.lines
     .filter(line => !keyNotes.some(({ text }) => text === line))
     .map(line => wrapCell(`- ${line}`, '  '))
-  return first ? [[...wrapCell(`${summary.title}:`), ...first], ...others] : [wrapCell(`${summary.title}.`)]
+  return firstBullet ? [[...wrapCell(`${summary.title}:`), ...firstBullet], ...others] : [wrapCell(`${summary.title}.`)]
 }
 
 /** Returns how many lines of each row fit. Each gets its first paragraph, and earlier rows get the room that is left. */
 function fitRows(rows: readonly Row[], maxLines: number): readonly number[] {
   const heights = rows.map(({ paragraphs }) => paragraphs[0]?.length ?? 0)
-  let freeLines = Math.max(0, maxLines) - heights.reduce((sum, height) => sum + height, 0)
-  for (; freeLines < 0; freeLines++) {
-    const tallest = Math.max(...heights)
-    heights[heights.lastIndexOf(tallest)] = tallest - 1
+  let freeLineCount = Math.max(0, maxLines) - heights.reduce((sum, height) => sum + height, 0)
+  for (; freeLineCount < 0; freeLineCount++) {
+    const maxHeight = Math.max(...heights)
+    heights[heights.lastIndexOf(maxHeight)] = maxHeight - 1
   }
   return rows.map(({ paragraphs }, index) => {
     let height = heights[index] ?? 0
     for (const { length } of paragraphs.slice(1)) {
-      if (length > freeLines) break
+      if (length > freeLineCount) break
       height += length
-      freeLines -= length
+      freeLineCount -= length
     }
     return height
   })
@@ -92,8 +92,8 @@ function fitRows(rows: readonly Row[], maxLines: number): readonly number[] {
 
 const wrapCell = (text: string, indent = ''): Paragraph => wrapText(text, defaultWrapColumns - labelColumns, indent)
 
-const formatRow = ({ label, paragraphs }: Row, start?: number, end?: number): readonly string[] =>
+const formatRow = ({ label, paragraphs }: Row, startLine?: number, endLine?: number): readonly string[] =>
   paragraphs
     .flat()
-    .slice(start, end)
+    .slice(startLine, endLine)
     .map((line, index) => (index === 0 ? label : '').padEnd(labelColumns) + line)

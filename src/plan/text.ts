@@ -16,8 +16,8 @@ import { flattenPart, type Gate, type Lane, type LanePart, type RollingPart, typ
 
 /** @param isVerbose adds each check with its time limit, digests, the objects of a backup, and the estimate's basis */
 export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: boolean }): string {
-  const inSummary = new Set([...(plan.keyNotes ?? []).map(getNoteText), ...(plan.summary?.lines ?? [])])
-  const notes = [...new Set(plan.notes)].filter(note => !inSummary.has(note))
+  const summaryTexts = new Set([...(plan.keyNotes ?? []).map(getNoteText), ...(plan.summary?.lines ?? [])])
+  const remainingNotes = [...new Set(plan.notes)].filter(note => !summaryTexts.has(note))
   return [
     ...formatPlanSummary(plan),
     ...plan.stages.flatMap((stage, index) => stageLines(stage, index + 1, isVerbose)),
@@ -28,20 +28,20 @@ export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: 
     ),
     ...section(
       'Notes',
-      notes.map(note => String(parseStoredSuggestion(note))),
+      remainingNotes.map(note => String(parseStoredSuggestion(note))),
     ),
     ...section('Time', isVerbose ? describePlanEstimate(plan)?.lines : []),
   ].join('\n')
 }
 
-const section = (title: string, texts: readonly string[] = []): readonly string[] =>
-  texts.length === 0 ? [] : [title, ...texts.flatMap(bullet), '']
+const section = (title: string, bulletTexts: readonly string[] = []): readonly string[] =>
+  bulletTexts.length === 0 ? [] : [title, ...bulletTexts.flatMap(bullet), '']
 
 function stageLines({ title, parts }: Stage<Action, Check>, number: number, isVerbose: boolean): readonly string[] {
-  const gates = isVerbose ? 0 : parts.flatMap(flattenPart).filter(({ kind }) => kind === 'gate').length
+  const hiddenGateCount = isVerbose ? 0 : parts.flatMap(flattenPart).filter(({ kind }) => kind === 'gate').length
   return [
     ...wrapText(
-      `${number}. ${title}${gates > 0 ? ` (${formatCount(gates, 'check')})` : ''}`,
+      `${number}. ${title}${hiddenGateCount > 0 ? ` (${formatCount(hiddenGateCount, 'check')})` : ''}`,
       defaultWrapColumns,
       '   ',
     ),
@@ -54,22 +54,22 @@ function stageLines({ title, parts }: Stage<Action, Check>, number: number, isVe
 
 function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVerbose: boolean): readonly string[] {
   if (part.lanes.length === 0) return []
-  const names = (lanes: readonly Lane[]) => collapseNameRanges(lanes.map(({ node }) => node)).join(', ')
-  const groups = groupLanesThatLookAlike(part)
+  const formatNodeNames = (lanes: readonly Lane[]) => collapseNameRanges(lanes.map(({ node }) => node)).join(', ')
+  const laneGroups = groupLanesThatLookAlike(part)
   return [
-    ...wrapText(`   ${describeRolling(part)} ${names(part.lanes)}`, defaultWrapColumns, '   '),
-    ...groups.flatMap(([first, ...others]) => {
-      if (!first) return []
-      const nodes = names([first, ...others])
-      const [only, ...more] = first.parts
-      if (!isVerbose && only?.kind === 'step' && !only.optional && more.length === 0 && only.title === stageTitle)
+    ...wrapText(`   ${describeRolling(part)} ${formatNodeNames(part.lanes)}`, defaultWrapColumns, '   '),
+    ...laneGroups.flatMap(([firstLane, ...otherLanes]) => {
+      if (!firstLane) return []
+      const nodeText = formatNodeNames([firstLane, ...otherLanes])
+      const [only, ...laterParts] = firstLane.parts
+      if (!isVerbose && only?.kind === 'step' && !only.optional && laterParts.length === 0 && only.title === stageTitle)
         return describeAction(only.action, isVerbose).flatMap(line =>
-          wrapText(`       ${groups.length === 1 ? '' : `${nodes}: `}${line}`, defaultWrapColumns, '         '),
+          wrapText(`       ${laneGroups.length === 1 ? '' : `${nodeText}: `}${line}`, defaultWrapColumns, '         '),
         )
-      const steps = first.parts.flatMap(child => lanePartLines(child, '     ', isVerbose))
-      if (steps.length === 0) return []
-      const nodesText = others.length === 0 ? '' : `${groups.length === 1 ? 'each node' : nodes}, here for `
-      return [...wrapText(`   Steps for ${nodesText}${first.node}:`, defaultWrapColumns, '   '), ...steps]
+      const stepLines = firstLane.parts.flatMap(lanePart => lanePartLines(lanePart, '     ', isVerbose))
+      if (stepLines.length === 0) return []
+      const nodesText = otherLanes.length === 0 ? '' : `${laneGroups.length === 1 ? 'each node' : nodeText}, here for `
+      return [...wrapText(`   Steps for ${nodesText}${firstLane.node}:`, defaultWrapColumns, '   '), ...stepLines]
     }),
   ]
 }
@@ -85,14 +85,14 @@ function groupLanesThatLookAlike({ lanes }: RollingPart<Action, Check>): readonl
 
 function describeRolling(part: RollingPart): string {
   if (part.lanes.length === 1) return '1 node:'
-  const order = part.order === 'by-rank' ? ', leaders last' : ''
+  const orderText = part.order === 'by-rank' ? ', leaders last' : ''
   const soakText = part.soak > 0 ? `, ${formatTimeLimit(part.soak)} of soak` : ''
   const canaryText =
     part.canaries > 0
       ? `the first ${part.canaries === 1 ? 'as a canary' : `${part.canaries} as canaries`}${soakText}, then `
       : ''
-  const failures = part.budget.failures > 0 && part.order !== 'any' ? `; up to ${part.budget.failures} may fail` : ''
-  return `${part.lanes.length} nodes: ${canaryText}${part.atMost} at a time${order}${failures}:`
+  const budgetText = part.budget.failures > 0 && part.order !== 'any' ? `; up to ${part.budget.failures} may fail` : ''
+  return `${part.lanes.length} nodes: ${canaryText}${part.atMost} at a time${orderText}${budgetText}:`
 }
 
 function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose: boolean): readonly string[] {
@@ -107,8 +107,8 @@ function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose:
           defaultWrapColumns,
           `${indent}  `,
         ),
-        ...describeAction(part.action, isVerbose).flatMap(line =>
-          wrapText(`${indent}    ${line}`, defaultWrapColumns, `${indent}      `),
+        ...describeAction(part.action, isVerbose).flatMap(actionLine =>
+          wrapText(`${indent}    ${actionLine}`, defaultWrapColumns, `${indent}      `),
         ),
       ]
     case 'during':
@@ -117,11 +117,11 @@ function lanePartLines(part: LanePart<Action, Check>, indent: string, isVerbose:
 }
 
 function describeGateLimits({ patience, noOverride }: Gate): string {
-  const limits = [
+  const limitTexts = [
     ...(patience.within === 0 ? [] : [`waits up to ${formatTimeLimit(patience.within)}`]),
     ...(noOverride === undefined ? [] : ['no override']),
   ]
-  return limits.length === 0 ? '' : ` (${limits.join('; ')})`
+  return limitTexts.length === 0 ? '' : ` (${limitTexts.join('; ')})`
 }
 
 const bullet = (text: string): readonly string[] => wrapText(`   - ${text}`, defaultWrapColumns, '     ')

@@ -38,35 +38,35 @@ export type RunResultWithDetails = RunResult & Aftermath
 
 export async function addSettingsDriftAndRunningSteps(
   ctx: ClusterContext,
-  result: RunResult,
+  runResult: RunResult,
 ): Promise<RunResultWithDetails> {
-  const { state, outcome } = result
+  const { state, outcome } = runResult
   const isAgent = (node: NodeName) => ctx.nodes.get(node)?.role === 'agent'
   if (state.status.is === 'finished') {
     const laneNodes = [...state.rollings.values()].flatMap(({ lanes }) => [...lanes.keys()])
     const add = (state.status.behind ?? []).map(({ node }) => node)
     if (state.plan.madeFrom?.command === 'upgrade') await updateAgentsNeedingAttention(ctx, { add, remove: laneNodes })
-    return result
+    return runResult
   }
   const unfinishedNodes = nodesWithUnfinishedStep(state).filter(node => ctx.nodes.has(node))
   if (unfinishedNodes.some(isAgent)) await updateAgentsNeedingAttention(ctx, { add: unfinishedNodes.filter(isAgent) })
-  if (outcome.run === 'paused') return { ...result, frozen: describeSettingsDrift(state, ctx.file) }
-  if (outcome.run !== 'abandoned' || unfinishedNodes.length === 0) return result
-  return { ...result, runningSteps: await findRunningSteps(ctx, unfinishedNodes) }
+  if (outcome.run === 'paused') return { ...runResult, frozen: describeSettingsDrift(state, ctx.file) }
+  if (outcome.run !== 'abandoned' || unfinishedNodes.length === 0) return runResult
+  return { ...runResult, runningSteps: await findRunningSteps(ctx, unfinishedNodes) }
 }
 
 /** Returns the nodes on which a service that is stopped now may have been stopped by this run. */
-export const listNodesThatRunMayHaveStopped = (state: RunState): readonly NodeName[] | 'all' =>
-  getRunbookTraits(state.plan).holdsServices || [...state.blocks.values()].includes('open')
+export const listNodesThatRunMayHaveStopped = (runState: RunState): readonly NodeName[] | 'all' =>
+  getRunbookTraits(runState.plan).holdsServices || [...runState.blocks.values()].includes('open')
     ? 'all'
-    : nodesWithUnfinishedStep(state)
+    : nodesWithUnfinishedStep(runState)
 
 function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly NodeName[] {
   const nodes = new Set<NodeName>()
   visitPlan(plan, {
     step({ id, action }) {
-      const status = steps.get(id)?.is
-      if (status !== 'not-started' && status !== 'finished' && 'node' in action) nodes.add(String(action.node))
+      const stepStatus = steps.get(id)?.is
+      if (stepStatus !== 'not-started' && stepStatus !== 'finished' && 'node' in action) nodes.add(String(action.node))
     },
   })
   return [...nodes].filter(node => !dropped.has(node))
@@ -78,15 +78,15 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
  */
 export async function findStepsOfLostRun(ctx: ClusterContext): Promise<RunningStepSearchResult> {
   if (isEnsemble(ctx)) return findRunningSteps(ctx, listMembersThatRunSteps(ctx))
-  const discovery = await discoverAgents(ctx).then(
+  const agentDiscovery = await discoverAgents(ctx).then(
     agents => ({ agents: agents.map(({ name }) => name), unknown: [] }),
     (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: errorMessage(error) }] }),
   )
-  const { steps, unknown } = await findRunningSteps(ctx, [...listMasterNames(ctx), ...discovery.agents])
+  const { steps, unknown } = await findRunningSteps(ctx, [...listMasterNames(ctx), ...agentDiscovery.agents])
   await updateAgentsNeedingAttention(ctx, {
     add: steps.flatMap(({ node }) => (listMasterNames(ctx).includes(node) ? [] : [node])),
   })
-  return { steps, unknown: [...unknown, ...discovery.unknown] }
+  return { steps, unknown: [...unknown, ...agentDiscovery.unknown] }
 }
 
 /** The most running steps to list; more would push the rest of the output off the screen. `--json` lists them all. */

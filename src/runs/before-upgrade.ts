@@ -34,15 +34,15 @@ type Question = readonly [id: string, title: string, answer: Promise<Omit<CheckV
 export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): Promise<readonly UpgradeBlocker[]> {
   const signal = AbortSignal.timeout(timeoutMs)
   const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => gateChecks[check.ask](check, ctx, signal)
-  const gates = (plan.stages[0]?.parts ?? []).filter(part => part.kind === 'gate')
-  const questions: readonly Question[] = [
-    ...gates.map(({ check, title }): Question => [check.ask, title, ask(check)]),
+  const firstStageGates = (plan.stages[0]?.parts ?? []).filter(part => part.kind === 'gate')
+  const pendingChecks: readonly Question[] = [
+    ...firstStageGates.map(({ check, title }): Question => [check.ask, title, ask(check)]),
     [
       'lock',
       'No other run holds the lock',
-      findLockHolder(ctx, readLockFromFirstServingMember).then(holder => ({
-        well: !holder,
-        saw: holder ? describeLockHolder(holder) : '',
+      findLockHolder(ctx, readLockFromFirstServingMember).then(lockHolder => ({
+        well: !lockHolder,
+        saw: lockHolder ? describeLockHolder(lockHolder) : '',
       })),
     ],
     // An ensemble's plan has no agents to ask.
@@ -51,8 +51,8 @@ export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): 
       : [['no-running-step', 'No step of an earlier run still runs', ask({ ask: 'no-running-step' })] as const]),
     ['store', 'The store can be read', findNewestBackup(ctx).then(() => ({ well: true, saw: '' }))],
   ]
-  const results = questions.map(async ([id, title, answer]) => {
-    const { well, saw, remedy } = await answer.catch(error => ({
+  const blockerPromises = pendingChecks.map(async ([id, checkTitle, verdictPromise]) => {
+    const { well, saw, remedy } = await verdictPromise.catch(error => ({
       well: false,
       saw: errorMessage(error),
       remedy: findErrorSuggestion(error),
@@ -60,15 +60,15 @@ export async function findUpgradeBlockers(plan: DcosPlan, ctx: ClusterContext): 
     // Drop a suggestion to override the gate, which only makes sense during a run.
     return well
       ? []
-      : [{ id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }]
+      : [{ id, says: `"${checkTitle}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }]
   })
-  return (await Promise.all(results)).flat()
+  return (await Promise.all(blockerPromises)).flat()
 }
 
-export const describeUpgradeReadiness = (obstacles: readonly UpgradeBlocker[]): string =>
-  obstacles.length === 0
+export const describeUpgradeReadiness = (blockers: readonly UpgradeBlocker[]): string =>
+  blockers.length === 0
     ? 'Yes, the upgrade can start: its first checks pass now.'
-    : ["No, the upgrade can't start now:", ...formatBulletPoints(obstacles.map(({ says }) => says))].join('\n')
+    : ["No, the upgrade can't start now:", ...formatBulletPoints(blockers.map(({ says }) => says))].join('\n')
 
 interface Readiness {
   readonly ready: boolean
@@ -89,7 +89,7 @@ export async function reportWhetherUpgradeCanStart(
       toAccept: plan.accepted.map(({ what }) => what),
     }),
     (error: unknown) => {
-      if (![DcosctlError, OperationError, AggregateError].some(kind => error instanceof kind)) throw error
+      if (![DcosctlError, OperationError, AggregateError].some(errorClass => error instanceof errorClass)) throw error
       return {
         obstacles: [{ id: 'plan', says: errorMessage(error), remedy: findErrorSuggestion(error) ?? null }],
         toAccept: [],

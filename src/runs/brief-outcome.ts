@@ -18,14 +18,14 @@ export function describeStop(
   { part, why, reason }: RunStopReason,
   { plan, gates, steps }: RunState,
 ): readonly string[] {
-  const gate = gates.get(part)
+  const gateState = gates.get(part)
   if (why === 'gate' && findGate(plan, part)?.check.ask === 'operator-agrees')
-    return [`${heading} for your decision.`, toSentence(`Found: ${gate?.verdict?.saw}`)]
-  if (why === 'gate' && gate?.is === 'unwell' && gate.verdict)
+    return [`${heading} for your decision.`, toSentence(`Found: ${gateState?.verdict?.saw}`)]
+  if (why === 'gate' && gateState?.is === 'unwell' && gateState.verdict)
     return [
       `${heading}, because a check did not pass.`,
       toSentence(`Expected: ${findGate(plan, part)?.title}`),
-      toSentence(`Found: ${describeFinding(gate.verdict)}`),
+      toSentence(`Found: ${describeFinding(gateState.verdict)}`),
     ]
   if (why === 'budget' || (why === 'step' && steps.get(part)?.is === 'failed'))
     return [`${heading}.`, toSentence(reason)]
@@ -40,17 +40,17 @@ const suggestsHold = (suggestion: Suggestion): boolean =>
 
 /**
  * Chooses the likeliest steps for a paused run: the repairs, the resume, and then other ways on.
- * @param seeAll takes the place of the resume if not all repairs fit before it
+ * @param seeAllStep takes the place of the resume if not all repairs fit before it
  */
-export function chooseNextSteps(suggestions: readonly Suggestion[], seeAll: Suggestion): readonly Suggestion[] {
+export function chooseNextSteps(suggestions: readonly Suggestion[], seeAllStep: Suggestion): readonly Suggestion[] {
   const resumeIndex = suggestions.findIndex(suggestion => suggestsCommand(suggestion, shell`dcosctl run resume`))
   const beforeResume = resumeIndex === -1 ? suggestions : suggestions.slice(0, resumeIndex)
   const candidates = beforeResume.length > 1 ? beforeResume.filter(step => !pointsToCheck(step)) : beforeResume
   // A hold repairs nothing, so it must not take the place of the resume.
   const repairs = candidates.length < maxNextSteps ? candidates : candidates.filter(step => !suggestsHold(step))
   if (suggestions.length > maxNextSteps && repairs.length >= maxNextSteps)
-    return [...repairs.slice(0, maxNextSteps - 1), seeAll]
-  const waysOn = suggestions.slice(beforeResume.length)
-  const canRollBack = waysOn.some(suggestsRollback)
-  return [...repairs, ...waysOn.filter(way => !canRollBack || !offersOverride(way))].slice(0, maxNextSteps)
+    return [...repairs.slice(0, maxNextSteps - 1), seeAllStep]
+  const continueSteps = suggestions.slice(beforeResume.length)
+  const canRollBack = continueSteps.some(suggestsRollback)
+  return [...repairs, ...continueSteps.filter(step => !canRollBack || !offersOverride(step))].slice(0, maxNextSteps)
 }

@@ -26,7 +26,7 @@ export async function chooseMasterByRank(queue: readonly NodeName[], ctx: Cluste
  * check that.
  */
 async function chooseLast(node: NodeName, ctx: ClusterContext): Promise<NextLaneChoice> {
-  const leadsByNode = await findLeadersByMaster(ctx).catch(() => undefined)
-  const services = leadsByNode?.get(node)
+  const ledServicesByMaster = await findLeadersByMaster(ctx).catch(() => undefined)
+  const services = ledServicesByMaster?.get(node)
   return { start: node, reason: services ? `${describeLeaderRoles(services)}; the last master` : 'the last master' }
 }

@@ -41,13 +41,13 @@ async function chooseAgentInOrder(
   const { atMost, lanes } = rolling
   const { agents: listedAgents, unreachable } = await fetchAgents(ctx)
   const agents = listedAgents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
-  const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
+  const countsTowardLimit = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
   // Mesos lists a drained agent the same way whether it runs or not, and takes minutes to miss any other.
-  const inMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(counts) : []
-  const stillDrained = agents.find(
+  const inMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(countsTowardLimit) : []
+  const drainedAgent = agents.find(
     agent => isAgentDeactivated(agent) && inMaintenance.includes(agent.name) && candidates.includes(agent.name),
   )
-  if (stillDrained && hasStep(rolling, 'drain-agent')) return { start: stillDrained.name, reason: 'drained already' }
+  if (drainedAgent && hasStep(rolling, 'drain-agent')) return { start: drainedAgent.name, reason: 'drained already' }
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
   // override here as there is at a gate.
   const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findUndrainedUnreachableAgents(ctx) : []
@@ -55,10 +55,10 @@ async function chooseAgentInOrder(
   // Clear agents that are back. No gate does that for a node whose lane has stopped.
   for (const node of liveNodes) resetAgentUnreachableTimer(ctx, node)
   const stepSearch = await findNodesRunningSteps(ctx, { recheckNodes: failedNodes, liveNodes })
-  const steps = stepSearch.steps.filter(({ node }) => counts(node))
-  const unknownNodes = stepSearch.unknown.filter(counts)
+  const runningSteps = stepSearch.steps.filter(({ node }) => countsTowardLimit(node))
+  const unknownNodes = stepSearch.unknown.filter(countsTowardLimit)
   const remedy = runningStepsSuggestion
-  const masterStep = steps.find(({ node }) => listMasterNames(ctx).includes(node))
+  const masterStep = runningSteps.find(({ node }) => listMasterNames(ctx).includes(node))
   if (masterStep) return { wait: formatRunningStep(masterStep), remedy }
 
   const knownNodes = [
@@ -67,7 +67,7 @@ async function chooseAgentInOrder(
     ...lost.map(({ node }) => node),
   ]
   const down = new Set(knownNodes.filter(node => !liveNodes.has(node) && !underWay.includes(node)))
-  const busy = new Set([...steps.map(({ node }) => node), ...unknownNodes, ...inMaintenance])
+  const busy = new Set([...runningSteps.map(({ node }) => node), ...unknownNodes, ...inMaintenance])
   const { nextNode, obstacle } = await pickAgent(rolling, { candidates, underWay, inMaintenance, down, busy }, ctx)
   if (!nextNode) return { wait: 'no node is waiting' }
   const overdueNodes = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !dropped?.has(node))
@@ -79,16 +79,16 @@ async function chooseAgentInOrder(
   const limitText = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...otherNodes])} ${underWay.length + otherNodes.length === 1 ? 'is' : 'are'}`
   const wait = underWay.length + otherNodes.length >= atMost ? limitText : obstacle
   if (wait !== undefined) {
-    const reasons = [
-      ...steps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
+    const waitReasons = [
+      ...runningSteps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
       ...unknownNodes.filter(node => node !== nextNode).map(node => `can't tell whether a step still runs on ${node}`),
     ]
-    return reasons.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(reasons, '; ')}`, remedy }
+    return waitReasons.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(waitReasons, '; ')}`, remedy }
   }
-  const reason = down.has(nextNode) ? 'down already' : 'next in the list'
+  const choiceReason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
     start: nextNode,
-    reason: `${reason}; ${otherNodes.length === 0 ? 'no other agent is down' : `${formatShortList(otherNodes)} ${otherNodes.length === 1 ? 'is' : 'are'} down`}`,
+    reason: `${choiceReason}; ${otherNodes.length === 0 ? 'no other agent is down' : `${formatShortList(otherNodes)} ${otherNodes.length === 1 ? 'is' : 'are'} down`}`,
   }
 }
 
@@ -101,36 +101,36 @@ interface AgentOverview extends Pick<LaneOverview, 'candidates' | 'underWay'> {
 
 /** Returns the best candidate, and why its zone or its tasks make it wait, if they do. */
 async function pickAgent(
-  rolling: RollingPart<Action, Check>,
+  rollingPart: RollingPart<Action, Check>,
   { candidates, underWay, inMaintenance, down, busy }: AgentOverview,
   ctx: ClusterContext,
 ): Promise<{ readonly nextNode?: NodeName; readonly obstacle?: string | undefined }> {
-  const takenNodes = [...underWay, ...inMaintenance]
+  const takenDownNodes = [...underWay, ...inMaintenance]
   const begunNode = candidates.find(node => inMaintenance.includes(node))
   // Agents that have failed together would wait for each other for ever, so one goes on and its gates decide.
-  const firstNode = underWay.length === 0 ? begunNode : undefined
-  const findConflict = await createConflictFinder(ctx, rolling.lanes, firstNode ? [] : takenNodes)
-  const zoneByNode = mapNodesToZones(rolling)
-  const zone = zoneByNode.get(underWay[0] ?? begunNode ?? candidates[0] ?? '')
-  const inZone = candidates.filter(node => zoneByNode.get(node) === zone)
+  const nodeToResume = underWay.length === 0 ? begunNode : undefined
+  const findConflict = await createConflictFinder(ctx, rollingPart.lanes, nodeToResume ? [] : takenDownNodes)
+  const zoneByNode = mapNodesToZones(rollingPart)
+  const currentZone = zoneByNode.get(underWay[0] ?? begunNode ?? candidates[0] ?? '')
+  const zoneCandidates = candidates.filter(node => zoneByNode.get(node) === currentZone)
   // Prefer a node that is down already: upgrading it takes no other agent away.
   const nextNode =
     candidates.find(node => down.has(node)) ??
-    firstNode ??
-    inZone.find(node => !busy.has(node) && !findConflict(node)) ??
-    inZone[0] ??
+    nodeToResume ??
+    zoneCandidates.find(node => !busy.has(node) && !findConflict(node)) ??
+    zoneCandidates[0] ??
     candidates[0]
   if (!nextNode) return {}
-  const outNodes = new Set(down.has(nextNode) ? takenNodes : [...underWay, ...busy, ...down])
-  const elsewhere = [...outNodes].filter(node => zoneByNode.get(node) !== zoneByNode.get(nextNode))
+  const unavailableNodes = new Set(down.has(nextNode) ? takenDownNodes : [...underWay, ...busy, ...down])
+  const elsewhere = [...unavailableNodes].filter(node => zoneByNode.get(node) !== zoneByNode.get(nextNode))
   if (elsewhere.length > 0)
     return { nextNode, obstacle: `${nextNode} waits for ${formatShortList(elsewhere)} in another zone` }
   const conflict = findConflict(nextNode)
   return { nextNode, obstacle: conflict && `${nextNode} waits, since ${conflict}` }
 }
 
-const hasStep = ({ lanes: [lane] }: RollingPart<Action, Check>, action: Action['do']): boolean =>
-  lane?.parts.some(part => part.kind === 'step' && part.action.do === action) ?? false
+const hasStep = ({ lanes: [firstLane] }: RollingPart<Action, Check>, actionName: Action['do']): boolean =>
+  firstLane?.parts.some(part => part.kind === 'step' && part.action.do === actionName) ?? false
 
-const isMaintenance = (rolling: RollingPart<Action, Check>): boolean =>
-  hasStep(rolling, 'run-command') || hasStep(rolling, 'reboot-node')
+const isMaintenance = (rollingPart: RollingPart<Action, Check>): boolean =>
+  hasStep(rollingPart, 'run-command') || hasStep(rollingPart, 'reboot-node')

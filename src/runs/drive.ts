@@ -54,9 +54,9 @@ export async function executeRunAndReleaseLock(
   lock: AcquiredLock,
   flags: RunDisplayFlags,
   interruption: InterruptListener,
-  work: (ports: EnginePorts<Action, Check, ClusterContext>) => Promise<RunOutcome>,
+  runEngine: (enginePorts: EnginePorts<Action, Check, ClusterContext>) => Promise<RunOutcome>,
 ): Promise<RunResult> {
-  const showWaiting = hideWaitIndicator()
+  const restoreWaitIndicator = hideWaitIndicator()
   const closeDebugLog = startDebugLogFile(dirname(journal.path))
   let renderer: RunRenderer | undefined
   const runAndRender = async (): Promise<RunOutcome> => {
@@ -65,7 +65,7 @@ export async function executeRunAndReleaseLock(
     const ports = withWindow(createEnginePorts(ctx, journal, lock.hold, interruption, renderer), journal, flags.until)
     return runAndLogOperation(
       { kind: 'run', node: '-', purpose: `dcosctl ${dcosctlVersion}` },
-      () => work(ports),
+      () => runEngine(ports),
       ({ run }) => run,
     )
   }
@@ -86,19 +86,19 @@ export async function executeRunAndReleaseLock(
     // Close the renderer, the session and the journal, even if one of them fails.
     const closeResults = await Promise.allSettled([renderer?.close(), session?.close(), journal.close()])
     closeDebugLog()
-    showWaiting()
-    for (const { reason } of closeResults.filter(result => result.status === 'rejected'))
+    restoreWaitIndicator()
+    for (const { reason } of closeResults.filter(closeResult => closeResult.status === 'rejected'))
       process.emitWarning(errorMessage(reason))
   }
 }
 
 /** Creates the error for a lock that can't be released. The run's own work is not affected. */
-function lockNotReleasedError({ path }: JournalFile, { run: status }: RunOutcome, cause: unknown): DcosctlError {
-  const run = basename(dirname(path))
+function lockNotReleasedError({ path }: JournalFile, { run: runStatus }: RunOutcome, cause: unknown): DcosctlError {
+  const runName = basename(dirname(path))
   return new DcosctlError('PAUSED_LOCK', {
-    what: `Run ${run} is ${status}, but its lock on the cluster could not be released: ${errorMessage(cause)}.`,
+    what: `Run ${runName} is ${runStatus}, but its lock on the cluster could not be released: ${errorMessage(cause)}.`,
     state: 'What the run did is done.',
-    next: [suggest`release the lock:  dcosctl run resume ${run}`],
+    next: [suggest`release the lock:  dcosctl run resume ${runName}`],
     cause,
   })
 }
@@ -128,24 +128,24 @@ function createEnginePorts(
 }
 
 function withWindow(
-  ports: EnginePorts<Action, Check, ClusterContext>,
+  enginePorts: EnginePorts<Action, Check, ClusterContext>,
   { records }: JournalFile,
   untilFlag: string | undefined,
 ): EnginePorts<Action, Check, ClusterContext> {
-  const lastStart = records
+  const lastStartEvent = records
     .map(({ event }) => event)
     .findLast(event => event.event === 'run-started' || event.event === 'run-resumed')
-  const until = untilFlag ?? lastStart?.by.until ?? 'none'
-  if (until === 'none') return ports
-  const times = createTimeLeftEstimator()
-  for (const { at, event } of records) times.handleEvent({ ...event, at })
+  const until = untilFlag ?? lastStartEvent?.by.until ?? 'none'
+  if (until === 'none') return enginePorts
+  const timeEstimator = createTimeLeftEstimator()
+  for (const { at, event } of records) timeEstimator.handleEvent({ ...event, at })
   return {
-    ...ports,
-    identity: { ...ports.identity, until },
-    estimateLaneSeconds: times.getSlowestSeconds,
+    ...enginePorts,
+    identity: { ...enginePorts.identity, until },
+    estimateLaneSeconds: timeEstimator.getSlowestSeconds,
     emit(event) {
-      times.handleEvent(event)
-      ports.emit(event)
+      timeEstimator.handleEvent(event)
+      enginePorts.emit(event)
     },
   }
 }

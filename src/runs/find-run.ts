@@ -14,8 +14,8 @@ export type LoadedRun = Extract<ListedRun, { state: RunState }>
  * Loads the named run, or else the latest unfinished one.
  * @throws DcosctlError USAGE if there is none, or the error that makes its journal unreadable
  */
-export async function loadRun(cluster: string, runName: string | undefined): Promise<LoadedRun> {
-  const foundRun = await find(cluster, runName)
+export async function loadRun(clusterName: string, runName: string | undefined): Promise<LoadedRun> {
+  const foundRun = await find(clusterName, runName)
   if ('unreadable' in foundRun) throw foundRun.unreadable
   return foundRun
 }
@@ -27,8 +27,8 @@ export async function loadRunFromFlags(flags: ConfigFlag, runName: string | unde
 }
 
 /** Like `loadRun`, but reads a damaged journal up to the damage, which is enough to end the run. */
-export async function loadRunAllowingDamage(cluster: string, runName: string | undefined): Promise<LoadedRun> {
-  const foundRun = await find(cluster, runName)
+export async function loadRunAllowingDamage(clusterName: string, runName: string | undefined): Promise<LoadedRun> {
+  const foundRun = await find(clusterName, runName)
   if (!('unreadable' in foundRun)) return foundRun
   const { run, folder, unreadable } = foundRun
   if (!(unreadable instanceof DamagedJournalError)) throw unreadable
@@ -44,15 +44,15 @@ export async function loadRunAllowingDamage(cluster: string, runName: string | u
   )
 }
 
-async function find(cluster: string, runName: string | undefined) {
-  const runs = getRunsFolder(process.env, cluster)
+async function find(clusterName: string, runName: string | undefined) {
+  const runs = getRunsFolder(process.env, clusterName)
   const listedRun = runName === undefined ? await findLatestUnfinishedRun(runs) : await readRun(runs, runName)
   if (listedRun && !('neverBegan' in listedRun)) return listedRun
   throw new DcosctlError('USAGE', {
     what:
       runName === undefined
-        ? `There is no unfinished run of ${cluster} on this host.`
-        : `There is no run ${runName} of ${cluster} on this host.`,
+        ? `There is no unfinished run of ${clusterName} on this host.`
+        : `There is no run ${runName} of ${clusterName} on this host.`,
     state: 'Nothing was changed.',
     next: [
       suggest`see all runs:  dcosctl run list`,
@@ -62,7 +62,7 @@ async function find(cluster: string, runName: string | undefined) {
   })
 }
 
-const buildReleaseCommand = (run: string): ShellCommand => shell`dcosctl run abandon ${run} --lost --reason …`
+const buildReleaseCommand = (runName: string): ShellCommand => shell`dcosctl run abandon ${runName} --lost --reason …`
 
 /**
  * Returns the name given for `run abandon --lost`. A lost run has no journal here, so the operator must name it.

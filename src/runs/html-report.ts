@@ -10,17 +10,17 @@ import { getRunStatusLabel } from './report.ts'
  * Returns the named run, or else the latest run that can pause, such as an upgrade or restore. Backups never pause.
  * @throws the same errors as `loadRun`
  */
-export async function findRunToReport(cluster: string, runName: string | undefined): Promise<LoadedRun> {
-  if (runName !== undefined) return loadRun(cluster, runName)
-  const runs = await listRuns(getRunsFolder(process.env, cluster))
+export async function findRunToReport(clusterName: string, runName: string | undefined): Promise<LoadedRun> {
+  if (runName !== undefined) return loadRun(clusterName, runName)
+  const runs = await listRuns(getRunsFolder(process.env, clusterName))
   const latestRun = runs.findLast(run => 'state' in run && run.state.plan.onFailure === 'pause')
-  return loadRun(cluster, latestRun?.run)
+  return loadRun(clusterName, latestRun?.run)
 }
 
 export async function buildRunHtmlReport({ folder, state }: LoadedRun): Promise<string> {
-  const records = await readJournal(folder)
+  const journalRecords = await readJournal(folder)
   return renderRunReportHtml(
-    records.map(({ at, event }) => ({ ...event, at })),
+    journalRecords.map(({ at, event }) => ({ ...event, at })),
     state,
     getRunStatusLabel(state),
   )

@@ -23,11 +23,11 @@ export interface InterruptListener extends InterruptSignals {
  * while it holds the lock.
  */
 export function listenForInterrupts(): InterruptListener {
-  const signals: readonly Signal[] = isSighupIgnored(process.env)
+  const signalNames: readonly Signal[] = isSighupIgnored(process.env)
     ? ['SIGINT', 'SIGTERM']
     : ['SIGINT', 'SIGTERM', 'SIGHUP']
-  const stop = new AbortController()
-  const detach = new AbortController()
+  const stopController = new AbortController()
+  const detachController = new AbortController()
   let firstSignal: Signal | undefined
 
   function onSignal(signal: Signal): void {
@@ -36,19 +36,19 @@ export function listenForInterrupts(): InterruptListener {
       // A closed terminal sends SIGHUP twice, through the shell and through the kernel. The second one must neither
       // detach from the step nor kill the process during clean-up.
       process.on(signal, () => {}).off(signal, onSignal)
-      stop.abort()
-    } else (stop.signal.aborted ? detach : stop).abort()
+      stopController.abort()
+    } else (stopController.signal.aborted ? detachController : stopController).abort()
   }
 
-  for (const signal of signals) process.on(signal, onSignal)
+  for (const signal of signalNames) process.on(signal, onSignal)
   return {
-    stop: stop.signal,
-    detach: detach.signal,
+    stop: stopController.signal,
+    detach: detachController.signal,
     get reason() {
       return firstSignal && reasons[firstSignal]
     },
     off: () => {
-      for (const signal of signals) process.off(signal, onSignal)
+      for (const signal of signalNames) process.off(signal, onSignal)
     },
   }
 }
@@ -59,11 +59,11 @@ export function listenForInterrupts(): InterruptListener {
  * @throws DcosctlError INTERRUPTED
  */
 export async function cleanUpOrStop(cleanUp: () => Promise<unknown>): Promise<void> {
-  const interruption = listenForInterrupts()
-  await cleanUp().finally(interruption.off)
-  if (!interruption.stop.aborted) return
+  const interruptListener = listenForInterrupts()
+  await cleanUp().finally(interruptListener.off)
+  if (!interruptListener.stop.aborted) return
   throw new DcosctlError('INTERRUPTED', {
-    what: `${interruption.reason ?? 'You pressed Ctrl-C'} while an earlier run was being ended.`,
+    what: `${interruptListener.reason ?? 'You pressed Ctrl-C'} while an earlier run was being ended.`,
     state: 'No new run was started.',
     next: [suggest`see that run:  dcosctl run list`, 'to go on, run this command again'],
   })

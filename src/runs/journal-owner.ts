@@ -22,8 +22,8 @@ export async function assertJournalIsPrivate(runFolder: string): Promise<void> {
   for (let level = 0; level < foldersAbove; level++) paths.push(dirname(paths.at(-1) ?? runFolder))
   for (const path of paths) {
     const [linkStats, target] = await Promise.all([lstat(path), stat(path)])
-    const owner = [linkStats.uid, target.uid].find(ownerId => ownerId !== 0 && ownerId !== uid)
-    if (owner !== undefined) throw refusal(path, `belongs to user ${owner}`, shell`chown ${String(uid)}`)
+    const foreignUid = [linkStats.uid, target.uid].find(ownerId => ownerId !== 0 && ownerId !== uid)
+    if (foreignUid !== undefined) throw refusal(path, `belongs to user ${foreignUid}`, shell`chown ${String(uid)}`)
     if (target.mode & othersWriteMask) throw refusal(path, 'can be written by others', shell`chmod go-w`)
   }
 }

@@ -19,5 +19,5 @@ export async function describeLocalRunProgress(listedRun: ListedRun): Promise<st
   return rollingPart && `${rollingPart.title}: ${timeLeft.formatProgress(rollingPart, Date.now())}`
 }
 
-const isUnderWay = (lanes: readonly { readonly is: string }[]): boolean =>
-  lanes.some(({ is }) => is !== 'waiting') && lanes.some(({ is }) => is === 'waiting' || is === 'under-way')
+const isUnderWay = (laneStates: readonly { readonly is: string }[]): boolean =>
+  laneStates.some(({ is }) => is !== 'waiting') && laneStates.some(({ is }) => is === 'waiting' || is === 'under-way')

@@ -35,20 +35,20 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
     const liveIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : [id])))
     const missingAgents = planAgents.filter(({ id }) => !liveIds.has(id))
     const goneAgents = missingAgents.length === 0 ? [] : (await fetchRegistry(await getMesosLeaderClient(ctx))).gone
-    const machines = missingAgents.length === 0 ? [] : await findAgentsInMaintenance(ctx)
+    const maintenanceAgents = missingAgents.length === 0 ? [] : await findAgentsInMaintenance(ctx)
     const goneIds = new Set(goneAgents.map(({ id }) => id))
     // Include missing agents that are not in the plan, because they block its gates too.
     const plannedIds = new Set(planAgents.map(({ id }) => id))
-    const otherAgents = [
+    const unplannedMissingAgents = [
       ...agents.filter(({ id }) => !liveIds.has(id)).map(agent => ({ node: getAgentName(ctx, agent), id: agent.id })),
       ...(unreachable > 0 ? await findUndrainedUnreachableAgents(ctx) : []),
     ].filter(({ id }) => !plannedIds.has(id))
-    return [...missingAgents, ...otherAgents].map(
+    return [...missingAgents, ...unplannedMissingAgents].map(
       ({ node, id }): PlannedNodeMissingFromCluster => ({
         node,
         id,
         isGone: goneIds.has(id),
-        ...(machines.some(machine => machine.node === node) && { inMaintenance: true }),
+        ...(maintenanceAgents.some(maintenanceAgent => maintenanceAgent.node === node) && { inMaintenance: true }),
       }),
     )
   },
@@ -58,11 +58,11 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
     if (!script) return []
     invalidateRequestCache(ctx)
     const plannedIds = new Set(plannedAgents(plan)?.map(({ id }) => id))
-    const newcomers = (await discoverAgents(ctx)).filter(({ id }) => !plannedIds.has(id))
-    const uniqueAgents = [...new Map(newcomers.map(agent => [agent.name, agent])).values()]
-    const compared = await mapParallel(uniqueAgents, maxParallelNodes, agent => compareWithScript(ctx, agent, script))
-    const checkedIds = new Set([...plannedIds, ...newcomers.map(({ id }) => id)])
-    return [...compared.flat(), ...(await findLostNewcomers(plan, ctx, checkedIds))]
+    const newAgents = (await discoverAgents(ctx)).filter(({ id }) => !plannedIds.has(id))
+    const uniqueAgents = [...new Map(newAgents.map(agent => [agent.name, agent])).values()]
+    const mismatches = await mapParallel(uniqueAgents, maxParallelNodes, agent => compareWithScript(ctx, agent, script))
+    const checkedIds = new Set([...plannedIds, ...newAgents.map(({ id }) => id)])
+    return [...mismatches.flat(), ...(await findLostNewcomers(plan, ctx, checkedIds))]
   },
 }
 
@@ -73,11 +73,11 @@ async function findLostNewcomers(
   checkedIds: ReadonlySet<string>,
 ): Promise<readonly NodeMissedByRun[]> {
   if ((await fetchAgents(ctx)).unreachable === 0) return []
-  const lostBefore = new Map(
+  const lostSinceById = new Map(
     listBaselines(plan).flatMap(({ unreachable = [] }) => unreachable.map(({ id, since }) => [id, since])),
   )
   return (await findUnreachableAgents(ctx))
-    .filter(({ id, since }) => !checkedIds.has(id) && lostBefore.get(id) !== since)
+    .filter(({ id, since }) => !checkedIds.has(id) && lostSinceById.get(id) !== since)
     .map(agent => ({ node: getLostAgentName(agent), saw: "is unreachable, and can't be checked", lostId: agent.id }))
 }
 
@@ -102,20 +102,20 @@ export const listAgentsInPlan = (plan: DcosPlan): ClusterBaseline['agents'] =>
 /** Returns the script of a plan that upgrades or reconfigures nodes. */
 export function findUpgradeScriptInPlan(plan: DcosPlan): PinnedUpgradeScript | undefined {
   const steps = listTopLevelParts(plan).flatMap(part => (part.kind === 'rolling' ? (part.lanes[0]?.parts ?? []) : []))
-  return steps.flatMap(step =>
-    step.kind === 'step' && step.action.do === 'upgrade-node' ? [step.action.script] : [],
+  return steps.flatMap(lanePart =>
+    lanePart.kind === 'step' && lanePart.action.do === 'upgrade-node' ? [lanePart.action.script] : [],
   )[0]
 }
 
 async function compareWithScript(
   ctx: ClusterContext,
   { name: node }: NamedAgent,
-  script: PinnedUpgradeScript,
+  upgradeScript: PinnedUpgradeScript,
 ): Promise<readonly NodeMissedByRun[]> {
   try {
     const { version = 'an unknown version', packages } = await fetchNodeStatus(ctx, node)
-    if (version !== script.to) return [{ node, saw: `runs ${version}` }]
-    return script.packages === undefined || packages === script.packages
+    if (version !== upgradeScript.to) return [{ node, saw: `runs ${version}` }]
+    return upgradeScript.packages === undefined || packages === upgradeScript.packages
       ? []
       : [{ node, saw: 'has another configuration' }]
   } catch (error) {

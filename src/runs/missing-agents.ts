@@ -17,8 +17,8 @@ import { collectRunWarnings } from './upgrade-backups.ts'
 
 const maxNamed = 2
 
-const forgetCommand = (id: string): ShellCommand =>
-  shell`dcosctl agent forget ${id} --accept agent-may-return --reason '…'`
+const forgetCommand = (agentId: string): ShellCommand =>
+  shell`dcosctl agent forget ${agentId} --accept agent-may-return --reason '…'`
 
 const laneOf = ({ rollings }: RunState, node: NodeName) =>
   [...rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
@@ -29,65 +29,65 @@ const laneOf = ({ rollings }: RunState, node: NodeName) =>
  */
 export function buildMissingAgentHints(
   stop: RunStopReason,
-  state: RunState,
+  runState: RunState,
 ): { readonly next: readonly Suggestion[]; readonly explainsPause: boolean } {
-  const absentAgents = (stop.absent ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
+  const absentAgents = (stop.absent ?? []).filter(({ node, id }) => runState.dropped.get(node) !== id)
   const canBeHeld = (node: NodeName) =>
-    !state.held.has(node) && ['waiting', 'stopped'].includes(laneOf(state, node)?.is ?? '')
+    !runState.held.has(node) && ['waiting', 'stopped'].includes(laneOf(runState, node)?.is ?? '')
   const absentHints = absentAgents
     .slice(0, maxNamed)
     .flatMap(({ node, id }) => [
-      suggest`if ${node} is gone for good, ${laneOf(state, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
+      suggest`if ${node} is gone for good, ${laneOf(runState, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
       ...(canBeHeld(node) ? [suggest`or leave ${node} for later:  dcosctl run hold ${node} --reason '…'`] : []),
     ])
-  const rollingPart = listRollingParts(state.plan).find(({ id }) => id === stop.part)
-  const held = [...state.held.keys()].filter(node => rollingPart?.lanes.some(lane => lane.node === node))
+  const rollingPart = listRollingParts(runState.plan).find(({ id }) => id === stop.part)
+  const held = [...runState.held.keys()].filter(node => rollingPart?.lanes.some(lane => lane.node === node))
   const heldHints = held.slice(0, maxNamed).map(node => suggest`when ${node} is ready:  dcosctl run release ${node}`)
 
-  const failedAgents = listFailedAgentsOfRecovery(state)
+  const failedAgents = listFailedAgentsOfRecovery(runState)
   if (failedAgents.length > 0) {
     const names = formatShortList(failedAgents)
     // `agent forget` needs Mesos, and a hold would keep the masters stopped.
-    const wayOn = suggest`if ${names} ${failedAgents.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP ${formatAcceptFlags(state.plan.accepted)}`
+    const abandonHint = suggest`if ${names} ${failedAgents.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP ${formatAcceptFlags(runState.plan.accepted)}`
     return stop.why === 'step'
-      ? { next: [wayOn, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
-      : { next: [wayOn, ...heldHints], explainsPause: heldHints.length > 0 }
+      ? { next: [abandonHint, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
+      : { next: [abandonHint, ...heldHints], explainsPause: heldHints.length > 0 }
   }
 
-  const laneAgent = absentAgents.find(({ node }) => {
-    const lane = laneOf(state, node)
-    return lane?.is === 'stopped' && lane.stop.part === stop.part
+  const stoppedLaneAgent = absentAgents.find(({ node }) => {
+    const laneState = laneOf(runState, node)
+    return laneState?.is === 'stopped' && laneState.stop.part === stop.part
   })
   // Leave the advice to others for an interrupted installation, which has its own repair, and for gates that already
   // know why their agent is not back.
-  const isSilent =
-    laneAgent &&
+  const isAgentUnresponsive =
+    stoppedLaneAgent &&
     !stop.canRepair &&
-    (stop.why === 'step' || findGate(state.plan, stop.part)?.check.ask === 'attributes-kept')
+    (stop.why === 'step' || findGate(runState.plan, stop.part)?.check.ask === 'attributes-kept')
   const waitsAtRolling = rollingPart !== undefined && stop.remedy === undefined && absentAgents.length + held.length > 0
-  const explainsPause = Boolean(isSilent) || waitsAtRolling
-  const firstAgent = laneAgent ?? absentAgents[0]
-  const bringBack = explainsPause && firstAgent ? [suggestUnitRestart(firstAgent.node, 'agent')] : []
-  return { next: [...bringBack, ...absentHints, ...heldHints], explainsPause }
+  const explainsPause = Boolean(isAgentUnresponsive) || waitsAtRolling
+  const firstAgent = stoppedLaneAgent ?? absentAgents[0]
+  const restartHints = explainsPause && firstAgent ? [suggestUnitRestart(firstAgent.node, 'agent')] : []
+  return { next: [...restartHints, ...absentHints, ...heldHints], explainsPause }
 }
 
 /** Returns an error if nodes joined during the run. The run never touches them, because its plan did not show them. */
-export function nodesJoinedDuringRunError(state: RunState): DcosctlError | undefined {
-  const { run, plan, status } = state
+export function nodesJoinedDuringRunError(runState: RunState): DcosctlError | undefined {
+  const { run, plan, status } = runState
   const behind = status.is === 'finished' ? (status.behind ?? []) : []
   if (behind.length === 0) return undefined
-  const groups = [...Map.groupBy(behind, ({ saw }) => saw)].map(
-    ([message, nodes]) => `${formatShortList(nodes.map(({ node }) => node))}: ${message}`,
+  const findingTexts = [...Map.groupBy(behind, ({ saw }) => saw)].map(
+    ([finding, nodes]) => `${formatShortList(nodes.map(({ node }) => node))}: ${finding}`,
   )
-  const url = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
-  const shownUrl = url !== undefined && url === redactUrl(url) ? url : 'URL'
-  const [agents, pronoun] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
-  const runWarnings = collectRunWarnings(state)
+  const scriptUrl = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
+  const shownUrl = scriptUrl !== undefined && scriptUrl === redactUrl(scriptUrl) ? scriptUrl : 'URL'
+  const [subject, pronoun] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
+  const runWarnings = collectRunWarnings(runState)
   return new DcosctlError('CHECK_FAILED', {
-    what: `Run ${run} has finished, but ${agents} joined meanwhile. ${formatShortList(groups, '; ')}.`,
+    what: `Run ${run} has finished, but ${subject} joined meanwhile. ${formatShortList(findingTexts, '; ')}.`,
     state: [
       `The nodes of the plan are done. The run did not touch ${pronoun}.`,
-      ...listNodesOutOfService(state).map(work => work.state),
+      ...listNodesOutOfService(runState).map(unfinishedWork => unfinishedWork.state),
       ...runWarnings.text,
     ],
     next: [

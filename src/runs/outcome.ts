@@ -69,45 +69,45 @@ export const hasRunTakenBackup = ({ plan, steps }: RunState): boolean =>
   listTopLevelSteps(plan).some(({ id, action }) => action.do === 'take-backup' && steps.get(id)?.is === 'finished')
 
 /** Creates the error for a run that stopped after its backup was complete. */
-export function runStoppedAfterBackupError(run: string, { why, reason }: RunStopReason): DcosctlError {
+export function runStoppedAfterBackupError(runName: string, { why, reason }: RunStopReason): DcosctlError {
   return new DcosctlError(why === 'interrupted' ? 'INTERRUPTED' : 'FAILED', {
-    what: `Backup ${run} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
+    what: `Backup ${runName} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
     state: 'The new backup is in the store. Only its last check is missing.',
-    next: [suggest`check it:  dcosctl backup verify ${run}`],
+    next: [suggest`check it:  dcosctl backup verify ${runName}`],
   })
 }
 
 function pausedError(
-  run: string,
-  stop: RunStopReason,
-  state: RunState,
+  runName: string,
+  stopReason: RunStopReason,
+  runState: RunState,
   driftNotes: readonly string[],
   diagnosis: PauseDiagnosis | undefined,
 ): DcosctlError {
-  const causes = diagnosis?.lines ?? []
+  const diagnosisLines = diagnosis?.lines ?? []
   const next = uniqueSuggestions([
     ...(diagnosis?.suggestions ?? []),
-    ...suggestForPausedRun(stop, state, driftNotes.length > 0, diagnosis !== undefined),
+    ...suggestForPausedRun(stopReason, runState, driftNotes.length > 0, diagnosis !== undefined),
   ])
-  const seeAll = suggest`see the other steps, and how to go on:  dcosctl ${diagnosis ? 'status' : ['run', 'show']}`
-  const nextSteps = chooseNextSteps(next, seeAll)
-  const hasOtherWays = nextSteps.length < next.length && !nextSteps.includes(seeAll)
-  const hiddenRollback = next.find(step => suggestsRollback(step) && !nextSteps.includes(step))
+  const seeAllSuggestion = suggest`see the other steps, and how to go on:  dcosctl ${diagnosis ? 'status' : ['run', 'show']}`
+  const shownSuggestions = chooseNextSteps(next, seeAllSuggestion)
+  const hasHiddenSteps = shownSuggestions.length < next.length && !shownSuggestions.includes(seeAllSuggestion)
+  const hiddenRollback = next.find(suggestion => suggestsRollback(suggestion) && !shownSuggestions.includes(suggestion))
   const seeMore = hiddenRollback
     ? suggest`The way back:  ${getSuggestedArgs(hiddenRollback)}`
-    : hasOtherWays && suggest`Details, and other ways such as giving up:  dcosctl run show`
-  return new DcosctlError(codes[stop.why], {
-    what: [...causes, `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.')],
+    : hasHiddenSteps && suggest`Details, and other ways such as giving up:  dcosctl run show`
+  return new DcosctlError(codes[stopReason.why], {
+    what: [...diagnosisLines, `Run ${runName} is paused: ${stopReason.reason}.`.replace(/\.\.$/, '.')],
     state: [
-      ...describeNodeStates(state).split('\n'),
-      ...listUnfinishedWork(state).map(work => work.state),
-      ...collectRunWarnings(state).text,
+      ...describeNodeStates(runState).split('\n'),
+      ...listUnfinishedWork(runState).map(unfinishedWork => unfinishedWork.state),
+      ...collectRunWarnings(runState).text,
       ...driftNotes,
     ],
     next,
     brief: {
-      what: [...causes, ...describeStop(`Run ${run} is paused`, stop, state)],
-      next: nextSteps,
+      what: [...diagnosisLines, ...describeStop(`Run ${runName} is paused`, stopReason, runState)],
+      next: shownSuggestions,
       ...(seeMore && { seeMore }),
     },
   })
@@ -115,56 +115,56 @@ function pausedError(
 
 /**
  * Returns suggested commands for a paused run, on the workstation that has its journal.
- * @param hasFrozenSettings true if the plan's settings and the cluster file differ
- * @param hasCause true if a failing service was diagnosed, whose fix stands before these
+ * @param hasSettingsDrift true if the plan's settings and the cluster file differ
+ * @param hasDiagnosis true if a failing service was diagnosed, whose fix stands before these
  */
 export function suggestForPausedRun(
   stop: RunStopReason,
-  state: RunState,
-  hasFrozenSettings = false,
-  hasCause = false,
+  runState: RunState,
+  hasSettingsDrift = false,
+  hasDiagnosis = false,
 ): readonly Suggestion[] {
   const resumeHint = abandonsRun(stop.remedy)
     ? suggest`or keep this run, and continue once the check passes:  dcosctl run resume`
     : suggest`then continue:  dcosctl run resume`
-  const abandon = hasFrozenSettings
+  const abandonHint = hasSettingsDrift
     ? suggest`to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'`
     : suggest`or give up:  dcosctl run abandon --reason '…'`
   if (stop.why === 'window')
     return [
-      suggest`continue in the next window:  dcosctl run resume --until ${state.drivers.at(-1)?.until?.slice(11, 16) ?? '…'}`,
+      suggest`continue in the next window:  dcosctl run resume --until ${runState.drivers.at(-1)?.until?.slice(11, 16) ?? '…'}`,
       suggest`or continue now, to the end:  dcosctl run resume --until none`,
-      abandon,
+      abandonHint,
     ]
   if (stop.stillRuns)
     return [
       ...stop.stillRuns,
       suggest`then continue; after a step was ended, the first resume may only report that:  dcosctl run resume`,
-      abandon,
+      abandonHint,
     ]
-  const agentHints = buildMissingAgentHints(stop, state)
+  const agentHints = buildMissingAgentHints(stop, runState)
   // If the cause is a missing node, neither an override nor `run resolve` helps.
-  if (agentHints.explainsPause) return [...agentHints.next, resumeHint, abandon]
-  const check = findGate(state.plan, stop.part)?.check.ask ?? ''
-  if (check === 'operator-agrees')
+  if (agentHints.explainsPause) return [...agentHints.next, resumeHint, abandonHint]
+  const checkName = findGate(runState.plan, stop.part)?.check.ask ?? ''
+  if (checkName === 'operator-agrees')
     return [
       suggest`let the new version replace the old one:  ${buildGateOverrideCommand(stop.part)}`,
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
-  const findOut = hasCause || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
-  const overrideText = quorumChecks.includes(check)
+  const checkHints = hasDiagnosis || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
+  const overrideText = quorumChecks.includes(checkName)
     ? 'or continue although the check fails, which endangers the quorum'
     : 'or continue although the check fails'
   const hintsByReason: { readonly [W in typeof stop.why]: readonly Suggestion[] } = {
     gate: [
-      ...findOut,
+      ...checkHints,
       resumeHint,
       // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
-      ...(canOverride(state, stop.part) && !offersOverride(stop.remedy)
+      ...(canOverride(runState, stop.part) && !offersOverride(stop.remedy)
         ? [suggest`${overrideText}:  ${buildGateOverrideCommand(stop.part)}`]
         : []),
     ],
-    step: [...(stop.remedy === undefined ? findOut : []), resumeHint],
+    step: [...(stop.remedy === undefined ? checkHints : []), resumeHint],
     'in-doubt': stop.canRepair
       ? [suggest`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resumeHint]
       : [
@@ -177,11 +177,11 @@ export function suggestForPausedRun(
     interrupted: [suggest`continue:  dcosctl run resume`],
   }
   // For a step in doubt, the suggestion is the command that is printed below anyway.
-  const isReplaced =
-    hasCause && !abandonsRun(stop.remedy) && (serviceChecks.includes(check) || pointsToOverview(stop.remedy))
-  const remedies = stop.remedy === undefined || stop.why === 'in-doubt' || isReplaced ? [] : [stop.remedy]
-  const rollback = suggestRollback(state)
-  return [...remedies, ...agentHints.next, ...hintsByReason[stop.why], ...(rollback ? [rollback] : []), abandon]
+  const isRemedySuperseded =
+    hasDiagnosis && !abandonsRun(stop.remedy) && (serviceChecks.includes(checkName) || pointsToOverview(stop.remedy))
+  const remedies = stop.remedy === undefined || stop.why === 'in-doubt' || isRemedySuperseded ? [] : [stop.remedy]
+  const rollback = suggestRollback(runState)
+  return [...remedies, ...agentHints.next, ...hintsByReason[stop.why], ...(rollback ? [rollback] : []), abandonHint]
 }
 
 /** The checks that keep a second master from going down while one is out of ZooKeeper's or Mesos' quorum. */
@@ -206,24 +206,24 @@ const serviceChecks: readonly string[] = [
   ] satisfies Check['ask'][]),
 ]
 
-function canOverride({ plan }: RunState, part: PartId): boolean {
-  const gate = findGate(plan, part)
+function canOverride({ plan }: RunState, gateId: PartId): boolean {
+  const gate = findGate(plan, gateId)
   return gate !== undefined && gate.noOverride === undefined
 }
 
 function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState: RunState): DcosctlError {
   const { plan, blocks } = runState
-  const isLeftDown = [...blocks.values()].includes('open')
-  const code = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
+  const isServiceLeftDown = [...blocks.values()].includes('open')
+  const errorCode = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
   const { message, state, again } = getFailureTexts(plan)
   const next = [
     ...(stop.stillRuns ?? []),
     ...(stop.remedy === undefined ? [] : [stop.remedy]),
     suggest`then ${again.args[1] === 'status' ? 'look' : 'try'} again:  ${again} ${formatRetryFlags(plan)}`,
   ]
-  return new DcosctlError(code, {
+  return new DcosctlError(errorCode, {
     what: `${message}: ${stop.reason}.`.replace(/\.\.$/, '.'),
-    state: isLeftDown ? leftDown : state,
+    state: isServiceLeftDown ? leftDown : state,
     next,
     brief: { what: describeStop(message, stop, runState), next: next.slice(0, maxNextSteps) },
   })
@@ -247,27 +247,27 @@ const formatNodes = (nodes: readonly string[]): string =>
   formatShortList(collapseNameRanges(nodes.toSorted(compareNamesNaturally)))
 
 /** Describes the state of the nodes, in one sentence for each `rolling` that has started. */
-function describeNodeStates(state: RunState): string {
-  const { plan, rollings } = state
-  const data = describeSwapOutcome(state)
-  if (data) return data
+function describeNodeStates(runState: RunState): string {
+  const { plan, rollings } = runState
+  const swapText = describeSwapOutcome(runState)
+  if (swapText) return swapText
   const { holdsServices, changesMembers } = getRunbookTraits(plan)
-  if (holdsServices || changesMembers) return describeDoneSteps(state)
-  const parts = listRollingParts(plan)
-  const sentences = parts.flatMap(({ id, title }) => {
-    const lanes = [...(rollings.get(id)?.lanes ?? [])]
-    const nodesWith = (status: string) => lanes.filter(([, lane]) => lane.is === status).map(([node]) => node)
-    const done = nodesWith('finished')
-    const unfinished = [...nodesWith('stopped'), ...nodesWith('under-way')]
+  if (holdsServices || changesMembers) return describeDoneSteps(runState)
+  const rollingParts = listRollingParts(plan)
+  const sentences = rollingParts.flatMap(({ id, title }) => {
+    const laneEntries = [...(rollings.get(id)?.lanes ?? [])]
+    const listNodes = (status: string) => laneEntries.filter(([, lane]) => lane.is === status).map(([node]) => node)
+    const done = listNodes('finished')
+    const unfinished = [...listNodes('stopped'), ...listNodes('under-way')]
     if (done.length + unfinished.length === 0) return []
-    const groups = Object.entries({ done, unfinished, gone: nodesWith('dropped'), untouched: nodesWith('waiting') })
-    const texts = groups
+    const nodeGroups = Object.entries({ done, unfinished, gone: listNodes('dropped'), untouched: listNodes('waiting') })
+    const groupTexts = nodeGroups
       .filter(([, nodes]) => nodes.length > 0)
-      .map(([label, nodes]) => `${label}: ${formatNodes(nodes)}`)
-    return [`${title} ${texts.join('; ')}.`]
+      .map(([statusLabel, nodes]) => `${statusLabel}: ${formatNodes(nodes)}`)
+    return [`${title} ${groupTexts.join('; ')}.`]
   })
   if (sentences.length > 0) return sentences.join('\n')
-  return parts.length > 0 ? 'No node was changed.' : describeDoneSteps(state)
+  return rollingParts.length > 0 ? 'No node was changed.' : describeDoneSteps(runState)
 }
 
 /** Counts the finished steps, for plans that don't go node by node. */

@@ -80,8 +80,8 @@ export async function reportRun(
   result: RunResultWithDetails,
 ): Promise<RunOutcomeJson> {
   const { outcome } = result
-  const hasFailed = outcome.run === 'paused' && ['gate', 'step', 'budget'].includes(outcome.stop.why)
-  const diagnosis = hasFailed ? await command.diagnosePause?.(ctx) : undefined
+  const isPausedByFailure = outcome.run === 'paused' && ['gate', 'step', 'budget'].includes(outcome.stop.why)
+  const diagnosis = isPausedByFailure ? await command.diagnosePause?.(ctx) : undefined
   const report = buildRunReport({ ...result, diagnosis })
   const json = command.report(report)
   await notifyOfRun(ctx.file, { run: result.run, plan: result.state.plan, status: outcome.run, error: report.error })
@@ -92,7 +92,7 @@ export async function reportRun(
 async function warnOfDeployments(
   ctx: ClusterContext,
   { stages, madeFrom }: DcosPlan,
-  emit: (text: string) => void,
+  printWarning: (text: string) => void,
 ): Promise<void> {
   const willWait = stages[0]?.parts.some(part => part.kind === 'gate' && part.check.ask === 'no-deployments')
   if (!willWait || madeFrom?.command === 'upgrade') return
@@ -100,7 +100,7 @@ async function warnOfDeployments(
     () => undefined,
   )
   if (verdict?.well === false)
-    emit(`Warning: this can't start beside Marathon's deployments: ${verdict.saw}.\nFirst ${verdict.remedy}`)
+    printWarning(`Warning: this can't start beside Marathon's deployments: ${verdict.saw}.\nFirst ${verdict.remedy}`)
 }
 
 /** Runs the rehearsal of an upgrade. Asks for no confirmation because, like a backup, it stops nothing. */
@@ -109,7 +109,7 @@ export async function runUpgradeRehearsal(
   plan: DcosPlan,
   flags: RunDisplayFlags,
 ): Promise<CommandReport<RehearsalResult | RunOutcomeJson>> {
-  const result = await startRun(ctx, plan, flags)
-  const wasCutShort = 'stop' in result.outcome && haltsWholeRun(result.outcome.stop)
-  return wasCutShort ? buildRunReport(result) : reportRehearsal(result.state)
+  const runResult = await startRun(ctx, plan, flags)
+  const wasCutShort = 'stop' in runResult.outcome && haltsWholeRun(runResult.outcome.stop)
+  return wasCutShort ? buildRunReport(runResult) : reportRehearsal(runResult.state)
 }

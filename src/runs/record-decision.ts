@@ -11,8 +11,8 @@ import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import type { LoadedRun } from './find-run.ts'
 
-export const createGateOverrideByCurrentUser = (state: RunState, gate: string, reason: string): RunEvent =>
-  createOverrideGateEvent(state, gate, formatUserAtHost(), reason)
+export const createGateOverrideByCurrentUser = (state: RunState, gateId: string, reason: string): RunEvent =>
+  createOverrideGateEvent(state, gateId, formatUserAtHost(), reason)
 
 /**
  * Returns the event for `run resolve`.
@@ -20,46 +20,46 @@ export const createGateOverrideByCurrentUser = (state: RunState, gate: string, r
  */
 export function createValidatedResolveStepEvent(
   state: RunState,
-  part: string,
+  stepId: string,
   resolution: StepResolution,
-  userName: string,
+  operator: string,
   reason: string,
 ): RunEvent {
-  const event = createResolveStepEvent(state, part, resolution, userName, reason)
-  if (resolution !== 'repair' || findStep(state.plan, part)?.action.do === 'upgrade-node') return event
+  const event = createResolveStepEvent(state, stepId, resolution, operator, reason)
+  if (resolution !== 'repair' || findStep(state.plan, stepId)?.action.do === 'upgrade-node') return event
   throw refusedError(
-    `${part} has nothing that dcosctl can repair.`,
-    suggest`say whether it was completed:  dcosctl run resolve ${part} --as done|not-done --reason '…'`,
+    `${stepId} has nothing that dcosctl can repair.`,
+    suggest`say whether it was completed:  dcosctl run resolve ${stepId} --as done|not-done --reason '…'`,
   )
 }
 
 /**
  * Appends an operator's decision to the journal of a paused run.
- * @throws RunRefusedError by `decide`, or DcosctlError REFUSED if the run is active, since its process then writes the
+ * @throws RunRefusedError by `buildDecisionEvent`, or DcosctlError REFUSED if the run is active, since its process then writes the
  * journal
  */
 export async function journalOperatorDecision(
   { run, folder, state: loadedState }: LoadedRun,
-  decide: (state: RunState, userName: string) => RunEvent,
+  buildDecisionEvent: (state: RunState, operator: string) => RunEvent,
 ): Promise<RunEvent> {
   assertPaused(run, loadedState)
   const journal = await openJournal(folder, systemClock)
   try {
     // Use the journal as it is now: the run may have continued since we read it.
-    const state = replayRunEvents(journal.records.map(({ event }) => event)) ?? loadedState
-    assertPaused(run, state)
-    const event = decide(state, formatUserAtHost())
-    await journal.append([event])
-    return event
+    const currentState = replayRunEvents(journal.records.map(({ event }) => event)) ?? loadedState
+    assertPaused(run, currentState)
+    const decisionEvent = buildDecisionEvent(currentState, formatUserAtHost())
+    await journal.append([decisionEvent])
+    return decisionEvent
   } finally {
     await journal.close()
   }
 }
 
-function assertPaused(run: string, { status }: RunState): void {
+function assertPaused(runName: string, { status }: RunState): void {
   if (status.is === 'paused') return
   throw refusedError(
-    `Run ${run} is ${status.is}, not paused.`,
+    `Run ${runName} is ${status.is}, not paused.`,
     ...(status.is === 'running'
       ? [
           'if it is still running, pause it with Ctrl-C in its terminal',

@@ -13,7 +13,7 @@ interface PlanningFlags {
 
 /** @param makePlan must change nothing, since it is called again to see what else it would refuse */
 export async function planOrRefuseOnce<F extends PlanningFlags>(
-  cluster: string,
+  clusterName: string,
   flags: F,
   makePlan: (flags: F) => Promise<DcosPlan>,
 ): Promise<DcosPlan> {
@@ -21,11 +21,11 @@ export async function planOrRefuseOnce<F extends PlanningFlags>(
     return await makePlan(flags)
   } catch (error) {
     if (!(error instanceof DcosctlError) || error.missingFlags.length === 0) throw error
-    const refusal = mergeRefusals(error, ...(await findLaterRefusals(error, flags, makePlan)))
+    const mergedRefusal = mergeRefusals(error, ...(await findLaterRefusals(error, flags, makePlan)))
     const lacksConfirmation = !flags.plan && flags.confirm === undefined && !willPromptForConfirmation(undefined)
-    throw lacksConfirmation && refusal.missingFlags.length > 0
-      ? refusal.withMissingFlags(...refusal.missingFlags, { name: 'confirm', value: cluster })
-      : refusal
+    throw lacksConfirmation && mergedRefusal.missingFlags.length > 0
+      ? mergedRefusal.withMissingFlags(...mergedRefusal.missingFlags, { name: 'confirm', value: clusterName })
+      : mergedRefusal
   }
 }
 
@@ -36,9 +36,9 @@ async function findLaterRefusals<F extends PlanningFlags>(
   makePlan: (flags: F) => Promise<DcosPlan>,
 ): Promise<readonly DcosctlError[]> {
   const { accept = [], reason } = flags
-  const risks = missingFlags.flatMap(({ value, canBeAssumed }) => (canBeAssumed && value) || [])
-  if (risks.length < missingFlags.length || risks.every(risk => accept.includes(risk))) return []
-  const assumedFlags = { ...flags, accept: [...accept, ...risks], reason: reason || 'assumed' }
+  const assumableRisks = missingFlags.flatMap(({ value, canBeAssumed }) => (canBeAssumed && value) || [])
+  if (assumableRisks.length < missingFlags.length || assumableRisks.every(risk => accept.includes(risk))) return []
+  const assumedFlags = { ...flags, accept: [...accept, ...assumableRisks], reason: reason || 'assumed' }
   try {
     await makePlan(assumedFlags)
     return []

@@ -15,23 +15,23 @@ import { resumeRun } from './resume.ts'
  */
 export async function offerRepairAndResume(
   ctx: ClusterContext,
-  result: RunResultWithDetails,
+  runResult: RunResultWithDetails,
   flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
-  const { run, outcome } = result
-  if (!canPromptUser() || outcome.run !== 'paused' || outcome.stop.canRepair !== true) return result
+  const { run, outcome } = runResult
+  if (!canPromptUser() || outcome.run !== 'paused' || outcome.stop.canRepair !== true) return runResult
   const { part, reason } = outcome.stop
-  const action = findStep(result.state.plan, part)?.action
-  const node = action && 'node' in action ? String(action.node) : 'it'
-  const input = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${node} and continue: `)
-  if (input !== 'yes') return result
+  const stoppedAction = findStep(runResult.state.plan, part)?.action
+  const node = stoppedAction && 'node' in stoppedAction ? String(stoppedAction.node) : 'it'
+  const answer = await promptUser(`Run ${run} is paused: ${reason}.\nType \`yes\` to repair ${node} and continue: `)
+  if (answer !== 'yes') return runResult
   const loadedRun = await loadRun(ctx.file.cluster.name, run)
-  const decision = createValidatedResolveStepEvent(
+  const repairEvent = createValidatedResolveStepEvent(
     loadedRun.state,
     part,
     'repair',
     formatUserAtHost(),
     'agreed when dcosctl asked',
   )
-  return offerRepairAndResume(ctx, await resumeRun(ctx, loadedRun, [decision], flags), flags)
+  return offerRepairAndResume(ctx, await resumeRun(ctx, loadedRun, [repairEvent], flags), flags)
 }

@@ -47,11 +47,11 @@ export const toRunTableRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
       return { run: listedRun.run, status: 'unreadable', title: listedRun.reason, lastAt: undefined }
     const { status, plan } = listedRun.state
     const taken = status.is === 'failed' && hasRunTakenBackup(listedRun.state) ? ' The backup is complete, but' : ''
-    const reason = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
+    const stopSuffix = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
     return {
       run: listedRun.run,
       status: getRunStatusLabel(listedRun.state),
-      title: `${plan.title}.${reason}`,
+      title: `${plan.title}.${stopSuffix}`,
       lastAt: listedRun.lastAt,
     }
   })
@@ -62,26 +62,26 @@ export const toRunTableRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
  */
 export function getRunStatusLabel({ status, drivers }: RunState): string {
   const lastDriver = drivers.at(-1)
-  const isDead = lastDriver !== undefined && lastDriver.host === whoami().host && !isProcessAlive(lastDriver.pid)
-  return status.is === 'running' && isDead ? 'interrupted' : status.is
+  const isProcessDead = lastDriver !== undefined && lastDriver.host === whoami().host && !isProcessAlive(lastDriver.pid)
+  return status.is === 'running' && isProcessDead ? 'interrupted' : status.is
 }
 
-export function formatRunTable(runs: readonly RunRow[], colours: boolean): string {
+export function formatRunTable(runs: readonly RunRow[], useColours: boolean): string {
   const formatStatus = (status: string): string => {
-    if (status === 'finished') return colourize.green(status, colours)
-    return status === 'paused' ? colourize.red(status, colours) : status
+    if (status === 'finished') return colourize.green(status, useColours)
+    return status === 'paused' ? colourize.red(status, useColours) : status
   }
   const rows = runs.map(({ run, status, title }) => [run, formatStatus(status), title])
-  return formatTable(['run', 'status', 'what'], rows, [23, 11], colours)
+  return formatTable(['run', 'status', 'what'], rows, [23, 11], useColours)
 }
 
 /**
  * Suggests a new backup after an upgrade, since ZooKeeper and Mesos files fit only the version that wrote them. Also
  * suggests restoring deleted apps, which the next backup would lack.
  */
-function listFollowUpSuggestions(run: string, state: RunState): readonly Suggestion[] {
+function listFollowUpSuggestions(runName: string, state: RunState): readonly Suggestion[] {
   const deletedApps = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
-  const backup = hasRunTakenBackup(state) ? run : 'latest'
+  const backupName = hasRunTakenBackup(state) ? runName : 'latest'
   const { installsDcosVersion, followUps = [] } = getRunbookTraits(state.plan)
   const goneNodes = listGoneNodes(state)
   return [
@@ -91,7 +91,7 @@ function listFollowUpSuggestions(run: string, state: RunState): readonly Suggest
         ]
       : []),
     ...(deletedApps.length > 0
-      ? [suggest`restore ${formatShortList(deletedApps)}:  dcosctl restore ${backup} --only marathon`]
+      ? [suggest`restore ${formatShortList(deletedApps)}:  dcosctl restore ${backupName} --only marathon`]
       : []),
     ...(installsDcosVersion && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupSuggestion] : []),
     ...followUps,
@@ -120,28 +120,28 @@ const wrapProse = (line: Suggestion): readonly string[] =>
   typeof line === 'string' ? wrapText(line, defaultWrapColumns) : wrapWithoutBreakingCommand(line)
 
 /** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
-export function buildRunReport(result: RunResultWithDetails): CommandReport<RunOutcomeJson> {
-  const { run, outcome, state, runningSteps } = result
-  const behindField = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
-  if (result.onlyReleased) {
-    const text = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
+export function buildRunReport(runResult: RunResultWithDetails): CommandReport<RunOutcomeJson> {
+  const { run, outcome, state, runningSteps } = runResult
+  const missedNodesField = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
+  if (runResult.onlyReleased) {
+    const releasedText = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
     return {
-      text: wrapText(text, defaultWrapColumns).join('\n'),
-      json: { run, status: outcome.run, ...behindField },
-      error: behindField ? getRunError(result) : undefined,
+      text: wrapText(releasedText, defaultWrapColumns).join('\n'),
+      json: { run, status: outcome.run, ...missedNodesField },
+      error: missedNodesField ? getRunError(runResult) : undefined,
     }
   }
-  const error = getRunError(result)
-  const data = describeSwapOutcome(state)
+  const error = getRunError(runResult)
+  const swapText = describeSwapOutcome(state)
   const unfinishedWork = outcome.run === 'abandoned' ? listUnfinishedWork(state) : listNodesOutOfService(state)
-  const steps = explainRunningSteps(runningSteps ?? { steps: [], unknown: [] })
+  const runningStepNotes = explainRunningSteps(runningSteps ?? { steps: [], unknown: [] })
   const goneNodes = listGoneNodes(state)
   const secondBackup = findBackupAfterMasterUpgrade(state)
   const runWarnings = collectRunWarnings(state)
   const hosts = listHostChanges(state)
-  const prose = [
+  const reportLines = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
-    ...(data?.split('\n') ?? []),
+    ...(swapText?.split('\n') ?? []),
     ...formatHostChanges(hosts),
     ...describeSavedIamDatabase(state),
     ...(state.plan.reportNotes ?? []).map(parseStoredSuggestion),
@@ -152,27 +152,27 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
         ]
       : []),
     ...buildMaintenanceNotes([...state.inMaintenance]),
-    ...steps.state,
+    ...runningStepNotes.state,
     ...(secondBackup === undefined ? [] : [`Backup ${secondBackup} has the upgraded masters.`]),
     ...runWarnings.text,
   ]
-  const next =
+  const outcomeSuggestions =
     outcome.run === 'finished'
       ? listFollowUpSuggestions(run, state)
-      : [...steps.suggestions, ...unfinishedWork.map(work => work.suggestion)]
-  const allNext = uniqueSuggestions([...runWarnings.suggestions, ...next])
+      : [...runningStepNotes.suggestions, ...unfinishedWork.map(work => work.suggestion)]
+  const allSuggestions = uniqueSuggestions([...runWarnings.suggestions, ...outcomeSuggestions])
   // What an abandoned run leaves undone is a list of duties, and is never cut.
-  const nextSteps = outcome.run === 'finished' ? allNext.slice(0, maxNextSteps) : allNext
-  const suggestions = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
-  const text = error ? '' : [...prose.flatMap(wrapProse), ...suggestions].join('\n')
-  const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
+  const nextSteps = outcome.run === 'finished' ? allSuggestions.slice(0, maxNextSteps) : allSuggestions
+  const suggestionLines = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
+  const text = error ? '' : [...reportLines.flatMap(wrapProse), ...suggestionLines].join('\n')
+  const stopField = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {
     text,
     json: {
       run,
       status: outcome.run,
-      ...stop,
-      ...behindField,
+      ...stopField,
+      ...missedNodesField,
       ...(goneNodes.length > 0 && { dropped: goneNodes }),
       ...(runningSteps && { running: runningSteps }),
       ...(hosts.length > 0 && { hosts }),
@@ -184,10 +184,10 @@ export function buildRunReport(result: RunResultWithDetails): CommandReport<RunO
 }
 
 /** Formats the result of releasing the lock of a run whose journal is lost. */
-export function formatLostRunLockReleased(run: string, runningSteps: RunningStepSearchResult): string {
+export function formatLostRunLockReleased(runName: string, runningSteps: RunningStepSearchResult): string {
   const { state, suggestions } = explainRunningSteps(runningSteps)
   return [
-    suggest`The lock of run ${run} is released. See what it has left:  dcosctl status`,
+    suggest`The lock of run ${runName} is released. See what it has left:  dcosctl status`,
     suggest`See what the run has changed:  dcosctl backup diff latest`,
     ...state.flatMap(line => wrapText(line, defaultWrapColumns)),
     ...(suggestions.length > 0 ? ['Try this:', ...formatBulletPoints(suggestions)] : []),
@@ -218,8 +218,8 @@ export function toRunJson({ run, state, startedAt, lastAt }: LoadedRun) {
   }
 }
 
-/** Formats a run for `run show`. `progress` is a line that says how far the run is, if that is known. */
-export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, progress?: string): string {
+/** Formats a run for `run show`. `progressText` is a line that says how far the run is, if that is known. */
+export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, progressText?: string): string {
   const elapsedSeconds = (Date.parse(lastAt) - Date.parse(startedAt)) / 1000
   const lastDriver = state.drivers.at(-1)
   const resumeCount = state.drivers.length - 1
@@ -228,7 +228,7 @@ export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, p
     `Run ${run}: ${getRunStatusLabel(state)}. Started ${startedAt}, last activity ${formatDuration(elapsedSeconds)} later.`,
     `Run by ${lastDriver?.user} on ${lastDriver?.host}${resumeCount === 0 ? '' : `, resumed ${resumeCount === 1 ? 'once' : `${resumeCount} times`}`}.`,
   ]
-  if (progress !== undefined) lines.push(`${progress}.`)
+  if (progressText !== undefined) lines.push(`${progressText}.`)
   if (state.status.is === 'paused' || state.status.is === 'failed')
     lines.push(...wrapProse(`Stopped at ${state.status.stop.part}: ${state.status.stop.reason}`))
   if (state.status.is === 'finished')
@@ -254,24 +254,24 @@ function listNextSuggestions(state: RunState): readonly Suggestion[] {
 
 function partLines(part: PlanPart, state: RunState): readonly string[] {
   if (part.kind !== 'rolling') return lanePartLines(part, state, '  ')
-  const rolling = state.rollings.get(part.id)
+  const rollingState = state.rollings.get(part.id)
   return part.lanes.flatMap(({ node, parts }) => {
-    const lane = rolling?.lanes.get(node)
-    const reasonText = lane && lane.is !== 'waiting' ? ` (${lane.because})` : ''
+    const laneState = rollingState?.lanes.get(node)
+    const reasonText = laneState && laneState.is !== 'waiting' ? ` (${laneState.because})` : ''
     const childLines =
-      lane?.is === 'stopped' || lane?.is === 'under-way'
-        ? parts.flatMap(child => lanePartLines(child, state, '      '))
+      laneState?.is === 'stopped' || laneState?.is === 'under-way'
+        ? parts.flatMap(lanePart => lanePartLines(lanePart, state, '      '))
         : []
-    return [`  ${mark(lane?.is ?? 'waiting')} ${node}${reasonText}`, ...childLines]
+    return [`  ${mark(laneState?.is ?? 'waiting')} ${node}${reasonText}`, ...childLines]
   })
 }
 
 function lanePartLines(part: LanePart, state: RunState, indent: string): readonly string[] {
   if (part.kind === 'during') {
-    return [part.open, ...part.parts, part.close].flatMap(child => lanePartLines(child, state, `${indent}  `))
+    return [part.open, ...part.parts, part.close].flatMap(innerPart => lanePartLines(innerPart, state, `${indent}  `))
   }
-  const status = (part.kind === 'step' ? state.steps : state.gates).get(part.id)?.is ?? 'not-started'
-  return [`${indent}${mark(status)} ${part.id}: ${part.title}`]
+  const partStatus = (part.kind === 'step' ? state.steps : state.gates).get(part.id)?.is ?? 'not-started'
+  return [`${indent}${mark(partStatus)} ${part.id}: ${part.title}`]
 }
 
 const mark = (status: string): string =>

@@ -43,14 +43,14 @@ interface ContinueMode {
   readonly mode: ResumeOrAdopt
   /** The operator's decisions, to journal before the run continues. */
   readonly decisions: readonly RunEvent[]
-  journal(folder: string): Promise<JournalFile>
-  goOn(state: RunState, ports: EnginePorts): Promise<RunOutcome>
+  journal(runFolder: string): Promise<JournalFile>
+  goOn(state: RunState, enginePorts: EnginePorts): Promise<RunOutcome>
 }
 
 const resumeMode: ContinueMode = {
   mode: 'resume',
   decisions: [],
-  journal: folder => openJournal(folder, systemClock),
+  journal: runFolder => openJournal(runFolder, systemClock),
   goOn: executeResumedRun,
 }
 
@@ -90,12 +90,12 @@ export async function abandonRun(
   let fullReason = reason
   return continueRun(ctx, loadedRun, flags, {
     ...resumeMode,
-    async journal(folder) {
-      const { journal, kept } = await salvageJournal(folder, systemClock)
+    async journal(runFolder) {
+      const { journal, kept } = await salvageJournal(runFolder, systemClock)
       if (kept !== undefined) fullReason = `${reason} (its journal was damaged, and is kept as it was in ${kept})`
       return journal
     },
-    goOn: (state, ports) => cleanUpAndAbandonRun(state, ports, formatUserAtHost(), fullReason),
+    goOn: (state, enginePorts) => cleanUpAndAbandonRun(state, enginePorts, formatUserAtHost(), fullReason),
   }).catch(async (error: unknown) => {
     const { run, folder, state } = loadedRun
     // Give up if the run has left a service stopped: without the lock, it can't restart that service.
@@ -182,11 +182,11 @@ function getFinalOutcome({ status }: RunState): RunOutcome | undefined {
  * Releases the lock of a run that was killed before it changed anything.
  * @throws the same errors as `resumeRun`
  */
-export async function releaseLockOfUnstartedRun(ctx: ClusterContext, folder: string, run: string): Promise<void> {
+export async function releaseLockOfUnstartedRun(ctx: ClusterContext, runFolder: string, run: string): Promise<void> {
   // Look at the disks, because the journal has no plan yet that says which locks the run took.
-  const isOnDisks = listConfirmedDiskLocks(await readDiskLocks(ctx)).some(({ node }) => node.run === run)
-  const lock = isOnDisks ? 'changing-without-zookeeper' : 'changing'
-  const { session, lock: heldLock } = await lockAgain(ctx, lock, folder, run, 'resume', true)
+  const hasDiskLock = listConfirmedDiskLocks(await readDiskLocks(ctx)).some(({ node }) => node.run === run)
+  const lockKind = hasDiskLock ? 'changing-without-zookeeper' : 'changing'
+  const { session, lock: heldLock } = await lockAgain(ctx, lockKind, runFolder, run, 'resume', true)
   try {
     await heldLock.release('ended')
   } finally {
@@ -196,14 +196,14 @@ export async function releaseLockOfUnstartedRun(ctx: ClusterContext, folder: str
 
 async function lockAgain(
   ctx: ClusterContext,
-  lock: RequiredLockKind,
+  lockKind: RequiredLockKind,
   folder: string,
   run: string,
   mode: ResumeOrAdopt,
   hasEnded: boolean,
   plan?: DcosPlan,
 ): Promise<LockWithZookeeperSession> {
-  if (lock === 'changing-without-zookeeper') return relockZookeeperAndDisks(ctx, folder, run, mode, hasEnded, plan)
+  if (lockKind === 'changing-without-zookeeper') return relockZookeeperAndDisks(ctx, folder, run, mode, hasEnded, plan)
   const { open, take } = resumeAndAdoptLockFunctions[mode]
   const session = await open(ctx, folder)
   try {
@@ -255,13 +255,13 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
  * writes nothing, if a process of this host may still be writing to the journal.
  */
 export async function markJournalAbandoned(
-  folder: string,
+  runFolder: string,
   { drivers, status }: RunState,
   reason: string,
 ): Promise<boolean> {
   const lastDriver = drivers.at(-1)
   if (status.is === 'running' && lastDriver?.host === whoami().host && isProcessAlive(lastDriver.pid)) return false
-  const journal = await openJournal(folder, systemClock)
+  const journal = await openJournal(runFolder, systemClock)
   await journal.append([{ event: 'run-abandoned', by: formatUserAtHost(), reason }]).finally(() => journal.close())
   return true
 }
@@ -271,8 +271,8 @@ export async function markJournalAbandoned(
  * latest unfinished run.
  */
 export async function pickRunToContinue(ctx: ClusterContext, runName: string | undefined): Promise<string | undefined> {
-  const runs = getRunsFolder(process.env, ctx.file.cluster.name)
-  if (runName !== undefined || (await findLatestUnfinishedRun(runs))) return runName
-  const lock = await findLockHolder(ctx).catch(() => undefined)
-  return lock && 'state' in (await readRun(runs, lock.run)) ? lock.run : undefined
+  const runsFolder = getRunsFolder(process.env, ctx.file.cluster.name)
+  if (runName !== undefined || (await findLatestUnfinishedRun(runsFolder))) return runName
+  const lockHolder = await findLockHolder(ctx).catch(() => undefined)
+  return lockHolder && 'state' in (await readRun(runsFolder, lockHolder.run)) ? lockHolder.run : undefined
 }

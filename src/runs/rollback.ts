@@ -18,27 +18,27 @@ export async function loadUpgradeToRollBack({ file }: ClusterContext, runName: s
   const { name } = file.cluster
   const runs = runName === undefined ? await listRuns(getRunsFolder(process.env, name)) : []
   // Names sort only by the second.
-  const upgrades = runs.filter(run => 'state' in run).filter(({ state }) => getRunbookTraits(state.plan).hasRollback)
-  const run = runName ?? upgrades.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
-  if (run === undefined)
+  const upgradeRuns = runs.filter(run => 'state' in run).filter(({ state }) => getRunbookTraits(state.plan).hasRollback)
+  const chosenRunName = runName ?? upgradeRuns.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt)).at(-1)?.run
+  if (chosenRunName === undefined)
     throw usageError(
       `There is no upgrade of ${name} on this host.`,
       suggest`to undo a change of settings, name its run; see them:  dcosctl run list`,
     )
-  const loadedRun = await loadRun(name, run)
+  const loadedRun = await loadRun(name, chosenRunName)
   await assertJournalIsPrivate(loadedRun.folder)
   return loadedRun
 }
 
 /**
  * Abandons an unfinished upgrade, which holds the lock that its rollback needs.
- * @throws DcosctlError REFUSED if it was resumed after `planned` was read; INTERRUPTED
+ * @throws DcosctlError REFUSED if it was resumed after `oldState` was read; INTERRUPTED
  */
-export async function endUpgradeForRollback(ctx: ClusterContext, { run, state: planned }: LoadedRun): Promise<void> {
-  if (planned.status.is !== 'paused' && planned.status.is !== 'running') return
+export async function endUpgradeForRollback(ctx: ClusterContext, { run, state: oldState }: LoadedRun): Promise<void> {
+  if (oldState.status.is !== 'paused' && oldState.status.is !== 'running') return
   await cleanUpOrStop(() => abandonRun(ctx, run, 'it is rolled back', { quiet: true }))
   const { state } = await loadRun(ctx.file.cluster.name, run)
-  if ([...state.steps].every(([id, { is }]) => is === 'not-started' || planned.steps.get(id)?.is !== 'not-started'))
+  if ([...state.steps].every(([id, { is }]) => is === 'not-started' || oldState.steps.get(id)?.is !== 'not-started'))
     return
   throw new DcosctlError('REFUSED', {
     what: `Run ${run} has gone on since the plan of its rollback was made.`,

@@ -26,21 +26,21 @@ interface RolloutStrategy {
   planRestart(
     ctx: ClusterContext,
     flags: NodeRestartFlags & Pick<EnsembleUpgradeFlags, 'installCommand'>,
-    userName: string,
+    operatorName: string,
   ): Promise<DcosPlan>
-  planUpgrade(ctx: ClusterContext, flags: AnyUpgradeFlags, userName: string): Promise<DcosPlan>
-  planMaintenance(ctx: ClusterContext, flags: MaintainFlags, userName: string): Promise<DcosPlan>
+  planUpgrade(ctx: ClusterContext, flags: AnyUpgradeFlags, operatorName: string): Promise<DcosPlan>
+  planMaintenance(ctx: ClusterContext, flags: MaintainFlags, operatorName: string): Promise<DcosPlan>
   planRehearsal(ctx: ClusterContext, flags: AnyUpgradeFlags): Promise<DcosPlan>
   /** Chooses among the nodes that run ZooKeeper. */
   chooseByRank(waitingNodes: readonly NodeName[], ctx: ClusterContext): Promise<NextLaneChoice>
 }
 
-type Planner<F> = (ctx: ClusterContext, flags: F, userName: string) => Promise<DcosPlan>
+type Planner<F> = (ctx: ClusterContext, flags: F, operatorName: string) => Promise<DcosPlan>
 
 const withSettings =
-  <F>(plan: Planner<F>): Planner<F> =>
-  async (ctx, flags, userName) =>
-    applyRolloutSettings(ctx, await plan(ctx, flags, userName))
+  <F>(buildPlan: Planner<F>): Planner<F> =>
+  async (ctx, flags, operatorName) =>
+    applyRolloutSettings(ctx, await buildPlan(ctx, flags, operatorName))
 
 const dcos: RolloutStrategy = {
   planRestart: withSettings(planNodeRestart),
@@ -54,9 +54,9 @@ const ensemble: RolloutStrategy = {
   planRestart: withSettings(async (ctx, flags, userName) => {
     if (flags.service) assertClusterHasFeature(ctx.file, 'dcos', '--service')
     const reason = getRestartReason(flags)
-    const applyPlan =
+    const listPlan =
       flags.masters && !flags.installCommand && (await planEditedList(ctx, { ...flags, reason }, userName))
-    return applyPlan || planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, userName)
+    return listPlan || planMemberRestart(ctx, await resolveNodeSelection(ctx, flags), { ...flags, reason }, userName)
   }),
   planUpgrade: withSettings(planEnsembleUpgrade),
   planMaintenance: withSettings(planMemberMaintenance),

@@ -41,10 +41,10 @@ export async function runRecovery(
   flags: RecoverFlags,
 ): ReturnType<typeof showOrRunPlan> {
   const { accept = [], reason = '' } = flags
-  const unknownRisk = accept.find(name => !isRecoveryRisk(name) && !isBackupTrustRisk(name))
+  const unknownRisk = accept.find(riskName => !isRecoveryRisk(riskName) && !isBackupTrustRisk(riskName))
   if (unknownRisk !== undefined)
     throw usageError(`There is no risk called ${unknownRisk}.`, 'leave out --accept: the refusal names the risks')
-  const acceptable = accept.map(risk => ({ what: risk, by: whoami().user, reason }))
+  const acceptable = accept.map(riskName => ({ what: riskName, by: whoami().user, reason }))
   const config = await loadConfigWithPath(flags)
   try {
     return await planAndRunRecovery(command, named, flags, config, acceptable)
@@ -82,11 +82,11 @@ async function planAndRunRecovery(
   const identity = flags.identity === undefined ? undefined : resolve(flags.identity)
   const editedConfig = await changeMasterAddresses(config, flags['new-address'] ?? [])
   const { file } = editedConfig ?? config
-  const trustResults = flags.plan
+  const hostKeyResults = flags.plan
     ? []
     : await withClusterFromFile(file, ctx => trustNewMasterHostKeys(ctx, flags.fingerprint ?? []))
-  for (const [path, nodes] of Map.groupBy(trustResults, ({ saved }) => saved?.file))
-    if (path) command.printNote(`${path} now knows ${formatFullList(nodes.map(({ node }) => node))}.`)
+  for (const [path, nodeResults] of Map.groupBy(hostKeyResults, ({ saved }) => saved?.file))
+    if (path) command.printNote(`${path} now knows ${formatFullList(nodeResults.map(({ node }) => node))}.`)
   return withClusterFromFile(file, async baseCtx => {
     allowAcceptedMachines(baseCtx, acceptedRisks)
     const { ctx, store, manifest, accepted } = await findBackup(baseCtx, backupName, flags, acceptedRisks)
@@ -107,8 +107,8 @@ async function planAndRunRecovery(
     // The file is written before the run starts, because `run resume` finds the masters by it.
     return showOrRunRestorePlan(command, baseCtx, plan, flags, { backup, only: 'recover', store }, editedConfig?.save)
   }).catch((error: unknown) => {
-    const hasSavedKeys = trustResults.some(({ saved }) => saved)
-    throw hasSavedKeys && error instanceof DcosctlError && error.state === nothingChanged
+    const hasSavedHostKeys = hostKeyResults.some(({ saved }) => saved)
+    throw hasSavedHostKeys && error instanceof DcosctlError && error.state === nothingChanged
       ? error.withState('The new host keys are saved. Nothing else was changed.')
       : error
   })

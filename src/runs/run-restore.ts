@@ -37,12 +37,12 @@ export async function runRestore(
     const isOwn = !savedPlan && flags.from === undefined
     const location = isOwn && source !== undefined ? await findStoreThatHasBackup(ctx, source, flags.store) : undefined
     const backupName = location?.backup ?? source
-    const request = { ...flags, store: location?.store ?? flags.store }
+    const restoreFlags = { ...flags, store: location?.store ?? flags.store }
     const printHint = () =>
-      !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, backupName, request, command.printNote)
+      !isOwn || command.jsonEnabled() ? undefined : printEarlierStates(ctx, backupName, restoreFlags, command.printNote)
     const planPromise = savedPlan
       ? replanAndCompare(ctx, savedPlan, undefined, flags['kafka-brokers'])
-      : planOrRefuseOnce(ctx.file.cluster.name, request, request => planRestore(ctx, backupName, request))
+      : planOrRefuseOnce(ctx.file.cluster.name, restoreFlags, request => planRestore(ctx, backupName, request))
     const plan = await planPromise.catch(async error => {
       if (error instanceof DcosctlError && error.code === 'REFUSED' && !isTransientOutage(error)) await printHint()
       throw error
@@ -71,23 +71,23 @@ export function showOrRunRestorePlan(
   { backup, only, store }: { readonly backup: string; readonly only: string; readonly store?: string | undefined },
   beforeRun?: () => Promise<void>,
 ): ReturnType<typeof showOrRunPlan> {
-  const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
+  const retentionNote = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
   // Failing to write the record is only a warning, because a restore must work with read-only credentials.
-  const recordIn = async (name: string) =>
-    recordBackupUsedForRestore(await getContextForStore(ctx, name).store(), plan.cluster.name, backup, only)
-  const record = async () => {
+  const recordInStore = async (storeName: string) =>
+    recordBackupUsedForRestore(await getContextForStore(ctx, storeName).store(), plan.cluster.name, backup, only)
+  const recordRestore = async () => {
     await beforeRun?.()
-    await recordIn(store ?? mainStoreName).catch(error =>
+    await recordInStore(store ?? mainStoreName).catch(error =>
       command.printNote(
         `Warning: prune may delete ${backup}, since its record can't be written: ${errorMessage(error)}`,
       ),
     )
     // Ignore failures in the other stores, which are often the reason for using this one. `backup copy` adds the
     // record to them later.
-    const otherStores = listStoreNames(ctx).filter(name => name !== (store ?? mainStoreName))
-    await Promise.allSettled(otherStores.map(name => withStoreTimeLimit(recordIn(name), otherStoresTimeoutMs)))
+    const otherStores = listStoreNames(ctx).filter(storeName => storeName !== (store ?? mainStoreName))
+    await Promise.allSettled(otherStores.map(name => withStoreTimeLimit(recordInStore(name), otherStoresTimeoutMs)))
   }
-  return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, note] }, flags, record)
+  return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, retentionNote] }, flags, recordRestore)
 }
 
 const otherStoresTimeoutMs = 5000
@@ -97,10 +97,10 @@ async function printEarlierStates(
   ctx: ClusterContext,
   backup: string | undefined,
   flags: RestoreFlags,
-  emit: (text: string) => void,
+  printNote: (text: string) => void,
 ): Promise<void> {
   const only = flags.only === undefined ? undefined : parseOnlyFlag(flags.only)
   if (backup === undefined || (only?.kind !== 'path' && only?.kind !== 'marathon')) return
   const text = await describeLastBackupsBeforeChange(getContextForStore(ctx, flags.store), backup, only, flags.identity)
-  if (text !== '') emit(`${text}\n`)
+  if (text !== '') printNote(`${text}\n`)
 }

@@ -23,9 +23,9 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   } catch (error) {
     throw usageError(`The plan can't be saved: ${errorMessage(error)}.`)
   }
-  const command = getCommandName(plan.madeFrom)
+  const commandName = getCommandName(plan.madeFrom)
   const installFlag = needsInstallCommand(plan.madeFrom) ? shell`--install-command '…'` : []
-  writeStderr(`${suggest`Saved the plan to ${path}. Run it with:  dcosctl ${command} ${path} ${installFlag}`}\n`)
+  writeStderr(`${suggest`Saved the plan to ${path}. Run it with:  dcosctl ${commandName} ${path} ${installFlag}`}\n`)
 }
 
 const getKafkaBrokers = (madeFrom: PlanCommandLineOptions | undefined): string | undefined =>
@@ -58,31 +58,31 @@ const maxPlanValues = 2_500_000
  * Counts the JSON values before parsing, because their number decides the time and memory needed.
  * @throws OperationError
  */
-function assertPlausibleSize(text: string): string {
-  if (text.trim() === '') throw new OperationError('it is empty')
-  const valueStart = /[,[{]/g
-  for (let values = 0; valueStart.test(text); values++)
-    if (values > maxPlanValues) throw new OperationError(`it has more than ${maxPlanValues / 1e6} million values`)
-  return text
+function assertPlausibleSize(planJson: string): string {
+  if (planJson.trim() === '') throw new OperationError('it is empty')
+  const valueStartPattern = /[,[{]/g
+  for (let valueCount = 0; valueStartPattern.test(planJson); valueCount++)
+    if (valueCount > maxPlanValues) throw new OperationError(`it has more than ${maxPlanValues / 1e6} million values`)
+  return planJson
 }
 
 /**
  * Reads and validates a plan file.
  * @throws DcosctlError USAGE if the file is missing or not a plan
  */
-export async function readPlanFile(path: string, command = 'upgrade'): Promise<DcosPlan> {
+export async function readPlanFile(path: string, commandName = 'upgrade'): Promise<DcosPlan> {
   try {
     return parsePlan(JSON.parse(assertPlausibleSize(await readValidTextFile(path, maxPlanBytes))))
   } catch (error) {
     if (hasErrorCode(error, 'ENOENT'))
       throw usageError(
         `There is no plan file ${path}.`,
-        suggest`did you mean this?  dcosctl ${command} --plan`,
-        suggest`to save one:  dcosctl ${command} --plan --out ${path}`,
+        suggest`did you mean this?  dcosctl ${commandName} --plan`,
+        suggest`to save one:  dcosctl ${commandName} --plan --out ${path}`,
       )
     throw usageError(
       `${path} can't be read as a plan: ${errorMessage(error)}.`,
-      suggest`make a new plan:  dcosctl ${command} --plan --out plan.json`,
+      suggest`make a new plan:  dcosctl ${commandName} --plan --out plan.json`,
     )
   }
 }
@@ -105,20 +105,20 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
  */
 export async function readSavedPlanForCommand(
   path: string,
-  command: 'upgrade' | 'restore',
+  commandName: 'upgrade' | 'restore',
   givenFlags: readonly string[],
 ): Promise<SavedPlan> {
-  const plan = await readPlanFile(path, command)
-  const [madeFrom, ...alternatives] = inferPlanCommandLineOptions(plan)
+  const plan = await readPlanFile(path, commandName)
+  const [madeFrom, ...alternativeOptions] = inferPlanCommandLineOptions(plan)
   // 0.1.0 also saved restores that had nothing to do, and ran them.
   const doesNothing = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
-  if (!madeFrom && doesNothing && command === 'restore') return { path, plan, madeFrom: [] }
+  if (!madeFrom && doesNothing && commandName === 'restore') return { path, plan, madeFrom: [] }
   if (!madeFrom)
     throw usageError(
       `${path} does not say which options it was made from.`,
-      suggest`make a new plan:  dcosctl ${command} … --plan --out FILE`,
+      suggest`make a new plan:  dcosctl ${commandName} … --plan --out FILE`,
     )
-  if (getCommandName(madeFrom) !== command)
+  if (getCommandName(madeFrom) !== commandName)
     throw usageError(
       `${path} is a plan of dcosctl ${getCommandName(madeFrom)}.`,
       suggest`run it:  dcosctl ${getCommandName(madeFrom)} ${path}`,
@@ -134,9 +134,9 @@ export async function readSavedPlanForCommand(
   if (invalidFlags.length > 0)
     throw usageError(
       `${invalidFlags.join(' and ')} can't be used with a saved plan, which holds its options.`,
-      suggest`make another plan:  dcosctl ${command} … --plan --out FILE`,
+      suggest`make another plan:  dcosctl ${commandName} … --plan --out FILE`,
     )
-  return { path, plan, madeFrom: [madeFrom, ...alternatives] }
+  return { path, plan, madeFrom: [madeFrom, ...alternativeOptions] }
 }
 
 /**
@@ -164,22 +164,22 @@ export async function replanAndCompare(
     )
   requireTypedBrokers(ctx, getKafkaBrokers(madeFrom[0]), kafkaBrokers)
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
-  let differences: readonly string[] = []
-  for (const options of madeFrom) {
-    const planned = await planFrom(ctx, options, saved, installCommand).catch((error: unknown) => {
+  let fewestDifferences: readonly string[] = []
+  for (const planOptions of madeFrom) {
+    const planned = await planFrom(ctx, planOptions, saved, installCommand).catch((error: unknown) => {
       // No flag can be added to a saved plan.
       throw error instanceof DcosctlError && error.missingFlags.length > 0
         ? error.withSuggestions([replanHint, ...error.next], [])
         : error
     })
     const approvedPlan = omitStepsNewerThanSavedPlan(saved, planned)
-    const freshPlan = options.command === 'restore' ? approvedPlan : await applyRolloutSettings(ctx, approvedPlan)
+    const freshPlan = planOptions.command === 'restore' ? approvedPlan : await applyRolloutSettings(ctx, approvedPlan)
     const found = listPlanDifferences(saved, freshPlan)
     if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, freshPlan)
-    if (differences.length === 0 || found.length < differences.length) differences = found
+    if (fewestDifferences.length === 0 || found.length < fewestDifferences.length) fewestDifferences = found
   }
-  const shownLines = differences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
-  const hiddenCount = differences.length - shownLines.length
+  const shownLines = fewestDifferences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
+  const hiddenCount = fewestDifferences.length - shownLines.length
   throw refusedError(
     `The plan in ${path} no longer fits the cluster:${shownLines.join('')}${hiddenCount > 0 ? `\n  and ${hiddenCount} more differences` : ''}`,
     replanHint,

@@ -14,7 +14,7 @@ import { findUpgradeScriptInPlan } from './membership.ts'
 type Setting = readonly [key: string, inRun: string | number, inFile: string | number]
 
 /** Returns a sentence for each setting in which a run's plan and the current cluster file differ. */
-export function describeSettingsDrift(state: RunState, file: ClusterFile): readonly string[] {
+export function describeSettingsDrift(state: RunState, clusterFile: ClusterFile): readonly string[] {
   let plan: DcosPlan
   try {
     plan = parsePlan(state.plan)
@@ -24,10 +24,10 @@ export function describeSettingsDrift(state: RunState, file: ClusterFile): reado
   }
   const format = (value: string | number) => redactUrl(String(value))
   return [
-    ...scriptSettings(plan, file),
-    ...agentSettings(plan, file),
-    ...timeoutSettings(plan, file),
-    ...backupSettings(plan, state, file),
+    ...scriptSettings(plan, clusterFile),
+    ...agentSettings(plan, clusterFile),
+    ...timeoutSettings(plan, clusterFile),
+    ...backupSettings(plan, state, clusterFile),
   ]
     .filter(([, runValue, fileValue]) => runValue !== fileValue)
     .map(([key, inRun, inFile]) => `The run uses ${format(inRun)} as ${key}; the cluster file has ${format(inFile)}.`)
@@ -39,16 +39,16 @@ function scriptSettings(plan: DcosPlan, { upgrade }: ClusterFile): readonly Sett
 }
 
 function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): readonly Setting[] {
-  const part = listRollingParts(plan).find(({ order }) => order === 'as-listed')
-  if (!part) return []
+  const rollout = listRollingParts(plan).find(({ order }) => order === 'as-listed')
+  if (!rollout) return []
   return [
-    ['upgrade.agents.atMost', part.atMost, agents.atMost],
-    ['upgrade.agents.canaries', part.canaries, agents.canaries],
+    ['upgrade.agents.atMost', rollout.atMost, agents.atMost],
+    ['upgrade.agents.canaries', rollout.canaries, agents.canaries],
     // A restart has no soak.
     ...(findUpgradeScriptInPlan(plan)
-      ? [['upgrade.agents.soak', formatDuration(part.soak), formatDuration(durationToSeconds(agents.soak))] as const]
+      ? [['upgrade.agents.soak', formatDuration(rollout.soak), formatDuration(durationToSeconds(agents.soak))] as const]
       : []),
-    ['upgrade.agents.failures', part.budget.failures, agents.failures],
+    ['upgrade.agents.failures', rollout.budget.failures, agents.failures],
   ]
 }
 
@@ -63,29 +63,29 @@ function getTimeoutKind(check: CheckData): 'cluster' | 'master' | 'agent' | unde
     : undefined
 }
 
-function timeoutSettings(plan: DcosPlan, file: ClusterFile): readonly Setting[] {
-  const fileTimeouts = getGateTimeouts(file)
-  const settings = new Map<string, Setting>()
+function timeoutSettings(plan: DcosPlan, clusterFile: ClusterFile): readonly Setting[] {
+  const fileTimeouts = getGateTimeouts(clusterFile)
+  const settingsByKey = new Map<string, Setting>()
   visitPlan(plan, {
     gate({ check, patience }) {
       const kind = getTimeoutKind(check)
       if (!kind) return
-      for (const part of ['within', 'every', 'steady'] as const) {
-        const key = `patience.${kind}.${part}`
-        if (!settings.has(key))
-          settings.set(key, [key, formatDuration(patience[part]), formatDuration(fileTimeouts[kind][part])])
+      for (const field of ['within', 'every', 'steady'] as const) {
+        const key = `patience.${kind}.${field}`
+        if (!settingsByKey.has(key))
+          settingsByKey.set(key, [key, formatDuration(patience[field]), formatDuration(fileTimeouts[kind][field])])
       }
     },
   })
-  return [...settings.values()]
+  return [...settingsByKey.values()]
 }
 
 function backupSettings(plan: DcosPlan, state: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
   return listTopLevelSteps(plan)
-    .flatMap((part): readonly Setting[] => {
-      if (!('encryption' in part.action)) return []
-      if (state.steps.get(part.id)?.is === 'finished' || isOptionalStepFinishedOrFailed(part, state)) return []
-      return [['encryption', [part.action.encryption].flat().join(', '), [encryption].flat().join(', ')]]
+    .flatMap((step): readonly Setting[] => {
+      if (!('encryption' in step.action)) return []
+      if (state.steps.get(step.id)?.is === 'finished' || isOptionalStepFinishedOrFailed(step, state)) return []
+      return [['encryption', [step.action.encryption].flat().join(', '), [encryption].flat().join(', ')]]
     })
     .slice(0, 1)
 }

@@ -21,8 +21,8 @@ export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, work:
     return await work()
   } catch (error) {
     const lockError = error instanceof ClusterBusyError || error instanceof ClusterLockedError ? error : undefined
-    const isDriven = lockError instanceof ClusterBusyError || lockError?.holder !== undefined
-    if (!lockError?.claim || !(await releaseIfStale(ctx, lockError.claim, isDriven))) throw error
+    const hasActiveProcess = lockError instanceof ClusterBusyError || lockError?.holder !== undefined
+    if (!lockError?.claim || !(await releaseIfStale(ctx, lockError.claim, hasActiveProcess))) throw error
     return work()
   }
 }
@@ -31,15 +31,15 @@ export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, work:
  * Releases the lock of a run that has ended or died. Returns false if its process is alive, or if the operator has to
  * decide what happens to the run.
  */
-async function releaseIfStale(ctx: ClusterContext, claim: LockRecord, isDriven: boolean): Promise<boolean> {
-  const { run, who } = claim
+async function releaseIfStale(ctx: ClusterContext, lockRecord: LockRecord, isDriven: boolean): Promise<boolean> {
+  const { run, who } = lockRecord
   if (await hasRunReleasedDiskLock(ctx, run)) return releaseLockWithNewSession(ctx, run)
   const identity = whoami()
   // Check the pid only if the lock has an active process: after a reboot, another program may have that pid.
   if (who.host !== identity.host || (isDriven && isProcessAlive(who.pid))) return false
-  const runs = getRunsFolder(process.env, ctx.file.cluster.name)
-  if (!existsSync(getRunFolder(runs, run))) return false
-  const listedRun = await readRun(runs, run)
+  const runsFolder = getRunsFolder(process.env, ctx.file.cluster.name)
+  if (!existsSync(getRunFolder(runsFolder, run))) return false
+  const listedRun = await readRun(runsFolder, run)
   if ('unreadable' in listedRun) return false
   try {
     if ('neverBegan' in listedRun) await releaseLockOfUnstartedRun(ctx, listedRun.folder, run)

@@ -33,17 +33,17 @@ async function acquire(
   ctx: ClusterContext,
   plan: DcosPlan,
   run: string,
-  folder: string,
+  runFolder: string,
 ): Promise<LockWithZookeeperSession> {
   switch (plan.lock) {
     case 'changing':
-      return lockInZookeeper(ctx, folder, async session =>
+      return lockInZookeeper(ctx, runFolder, async session =>
         makeLockVisibleOnDisks(ctx, await lockForChanges(ctx, session, plan, run), { plan, run, undo: 'ended' }),
       )
     case 'changing-without-zookeeper':
-      return lockZookeeperAndDisks(ctx, plan, run, folder)
+      return lockZookeeperAndDisks(ctx, plan, run, runFolder)
     case 'reading':
-      return lockInZookeeper(ctx, folder, session => lockForReading(ctx, session, plan, run))
+      return lockInZookeeper(ctx, runFolder, session => lockForReading(ctx, session, plan, run))
     case 'reading-without-zookeeper':
       return { lock: await takeReadLockOnMasterDisks(ctx, plan, run) }
     case 'none':
@@ -72,8 +72,8 @@ function assertPlanParses(plan: DcosPlan): void {
  */
 async function getStartTime(ctx: ClusterContext, { stages }: DcosPlan): Promise<Date> {
   if (!stages.some(({ id }) => id === 'backup')) return new Date()
-  const wrongClock = await describeClockSkew(ctx)
-  if (wrongClock !== undefined) writeStderr(`Warning: ${wrongClock}\n`)
+  const clockSkewWarning = await describeClockSkew(ctx)
+  if (clockSkewWarning !== undefined) writeStderr(`Warning: ${clockSkewWarning}\n`)
   return getSkewCorrectedBackupTime(ctx)
 }
 
@@ -87,38 +87,38 @@ export async function startRun(
   flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
   assertPlanParses(plan)
-  const run = createRunName(await getStartTime(ctx, plan), randomBytes(2).toString('hex'))
-  const folder = getRunFolder(getRunsFolder(process.env, ctx.file.cluster.name), run)
-  const journal = await createJournal(folder, systemClock)
+  const runName = createRunName(await getStartTime(ctx, plan), randomBytes(2).toString('hex'))
+  const runFolder = getRunFolder(getRunsFolder(process.env, ctx.file.cluster.name), runName)
+  const journal = await createJournal(runFolder, systemClock)
   const interruption = listenForInterrupts()
   let both: LockWithZookeeperSession
   try {
-    both = await retryAfterReleasingStaleLock(ctx, () => acquire(ctx, plan, run, folder))
+    both = await retryAfterReleasingStaleLock(ctx, () => acquire(ctx, plan, runName, runFolder))
   } catch (error) {
     interruption.off()
     await journal.close()
-    await rm(folder, { recursive: true, force: true })
+    await rm(runFolder, { recursive: true, force: true })
     throw error
   }
   try {
     const result = await executeRunAndReleaseLock(ctx, journal, both.session, both.lock, flags, interruption, ports =>
-      executePlan(plan, run, ports),
+      executePlan(plan, runName, ports),
     )
     return await addSettingsDriftAndRunningSteps(ctx, result)
   } catch (error) {
     if (!(error instanceof JournalWriteError)) throw error
     const hasBegun = await hasRunStarted(journal)
-    if (!hasBegun) await rm(folder, { recursive: true, force: true })
+    if (!hasBegun) await rm(runFolder, { recursive: true, force: true })
     throw journalFailureError(error, plan, hasBegun)
   }
 }
 
 async function lockInZookeeper(
   ctx: ClusterContext,
-  folder: string,
+  runFolder: string,
   takeLock: (session: ZookeeperSession) => Promise<AcquiredLock>,
 ): Promise<LockWithZookeeperSession> {
-  const session = await openLockSession(ctx, folder)
+  const session = await openLockSession(ctx, runFolder)
   try {
     return { session, lock: await takeLock(session) }
   } catch (error) {

@@ -26,21 +26,21 @@ export const listUnfinishedWork = (state: RunState): readonly UnfinishedWork[] =
 ]
 
 function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] {
-  const heldText = describeHeldServices(state)
+  const heldServicesText = describeHeldServices(state)
   // Without it, a new recovery would take the data of a failed upgrade for a survivor's.
-  const goesBack = formatAcceptFlags(state.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
-  return heldText === undefined
+  const acceptFlags = formatAcceptFlags(state.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
+  return heldServicesText === undefined
     ? []
-    : [{ state: heldText, suggestion: suggest`start a new recovery:  dcosctl recover BACKUP ${goesBack}` }]
+    : [{ state: heldServicesText, suggestion: suggest`start a new recovery:  dcosctl recover BACKUP ${acceptFlags}` }]
 }
 
 function findStepByAction({ plan, steps }: RunState, actionName: Action['do']) {
   const step = listTopLevelSteps(plan).find(candidate => candidate.action.do === actionName)
-  const status = step && steps.get(step.id)?.is
+  const stepStatus = step && steps.get(step.id)?.is
   return {
     action: actionSchema.safeParse(step?.action).data,
-    hasBegun: status !== undefined && status !== 'not-started',
-    isOpen: status !== undefined && status !== 'finished',
+    hasBegun: stepStatus !== undefined && stepStatus !== 'not-started',
+    isOpen: stepStatus !== undefined && stepStatus !== 'finished',
   }
 }
 
@@ -49,14 +49,14 @@ function findStepByAction({ plan, steps }: RunState, actionName: Action['do']) {
  * since it is the reason for the reinstall.
  */
 function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[] {
-  const install = findStepByAction(state, 'install-node')
-  if (install.action?.do !== 'install-node') return []
-  const { node, role } = install.action
-  const wasEmpty = isAccepted(state.plan.accepted, emptyMachineAcceptFlagValue)
+  const installStep = findStepByAction(state, 'install-node')
+  if (installStep.action?.do !== 'install-node') return []
+  const { node, role } = installStep.action
+  const wasEmptyMachine = isAccepted(state.plan.accepted, emptyMachineAcceptFlagValue)
   const retryCommand = omitFalse(
     shell`dcosctl node reinstall ${node}`,
-    wasEmpty && role !== 'master' && shell`--agent ${role === 'slave' ? 'private' : 'public'}`,
-    wasEmpty && shell`--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
+    wasEmptyMachine && role !== 'master' && shell`--agent ${role === 'slave' ? 'private' : 'public'}`,
+    wasEmptyMachine && shell`--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
   )
   const downWarning = {
     state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${state.run}.* there.`,
@@ -67,7 +67,7 @@ function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[]
     suggestion: suggest`once it is back:  dcosctl node activate ${node}`,
   }
   return [
-    ...(install.hasBegun && install.isOpen ? [downWarning] : []),
+    ...(installStep.hasBegun && installStep.isOpen ? [downWarning] : []),
     ...(findStepByAction(state, 'drain-agent').hasBegun && findStepByAction(state, 'activate-agent').isOpen
       ? [drainWarning]
       : []),
@@ -75,9 +75,9 @@ function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[]
 }
 
 function describeUnservedBundle(state: RunState): readonly UnfinishedWork[] {
-  const [masters] = state.rollings.values()
-  const areUpgraded = masters && [...masters.lanes.values()].every(({ is }) => is === 'finished')
-  if (!areUpgraded || !findStepByAction(state, 'serve-bundle').isOpen) return []
+  const [masterRollout] = state.rollings.values()
+  const areMastersUpgraded = masterRollout && [...masterRollout.lanes.values()].every(({ is }) => is === 'finished')
+  if (!areMastersUpgraded || !findStepByAction(state, 'serve-bundle').isOpen) return []
   const suggestion = suggest`serve the one that the masters run:  dcosctl upgrade finish`
   return [{ state: 'New nodes may still get the old bundle.', suggestion }]
 }

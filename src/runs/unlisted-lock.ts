@@ -30,13 +30,13 @@ export async function describeLockForRunList(
         ? suggestForLock(lock, lock.driver, getWorkstationInfo(name, lock.run))
         : suggestForOtherClusterLock(lock),
     )
-    const text = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
-    return { text: isShown(lock, runs) ? [] : text, json: { value: lock } }
+    const lines = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
+    return { text: isShown(lock, runs) ? [] : lines, json: { value: lock } }
   } catch (error) {
-    const problem = errorMessage(error)
+    const errorText = errorMessage(error)
     return {
-      text: ['', ...wrapText(`Can't find out who holds the lock: ${problem}`, defaultWrapColumns)],
-      json: { trouble: problem },
+      text: ['', ...wrapText(`Can't find out who holds the lock: ${errorText}`, defaultWrapColumns)],
+      json: { trouble: errorText },
     }
   }
 }

@@ -10,8 +10,8 @@ export interface FailedOptionalStep {
 
 /** Returns the name of the second backup, if it was taken and passed its check. */
 export function findBackupAfterMasterUpgrade(state: RunState): string | undefined {
-  const step = listTopLevelSteps(state.plan).find(({ action }) => action.do === 'take-second-backup')
-  return step && state.steps.get(step.id)?.is === 'finished' ? state.names.get(step.id) : undefined
+  const backupStep = listTopLevelSteps(state.plan).find(({ action }) => action.do === 'take-second-backup')
+  return backupStep && state.steps.get(backupStep.id)?.is === 'finished' ? state.names.get(backupStep.id) : undefined
 }
 
 export const takeNewBackupSuggestion = suggest`take a new backup; older ones can't restore everything:  dcosctl backup`
@@ -26,13 +26,13 @@ export function collectRunWarnings(state: RunState): {
     const step = state.steps.get(part)
     return optional && step?.is === 'failed' ? [{ part, error: step.error, isCopy: action.do === 'copy-backup' }] : []
   })
-  const copy = suggest`fill the other stores:  dcosctl backup copy`
+  const copyHint = suggest`fill the other stores:  dcosctl backup copy`
   return {
     warnings: failedSteps.map(({ part, error }) => ({ part, error })),
     text: failedSteps.map(
       ({ error, isCopy }) =>
         `Warning: ${isCopy ? 'a copy of a backup' : 'the backup of the upgraded masters'} failed: ${error.replace(/\.?$/, '.')}`,
     ),
-    suggestions: uniqueSuggestions(failedSteps.map(({ isCopy }) => (isCopy ? copy : takeNewBackupSuggestion))),
+    suggestions: uniqueSuggestions(failedSteps.map(({ isCopy }) => (isCopy ? copyHint : takeNewBackupSuggestion))),
   }
 }

@@ -34,43 +34,43 @@ export async function runWhenNotBusy<T>(
   policy: BusyPolicy,
   assertIdle: () => Promise<void>,
   work: () => Promise<T>,
-  time: WaitClock = realTime,
+  clock: WaitClock = realTime,
 ): Promise<T> {
   if (policy.kind === 'refuse') {
     const busyError = await findActiveRun(assertIdle)
     if (busyError) throw busyError
     return work()
   }
-  const end = time.now() + policy.timeoutSeconds * 1000
-  let busy: ClusterBusyError | undefined
+  const deadlineMs = clock.now() + policy.timeoutSeconds * 1000
+  let lastBusyError: ClusterBusyError | undefined
   for (;;) {
-    const failure = await catchError(assertIdle)
+    const idleCheckError = await catchError(assertIdle)
     // Once an active run was seen, keep waiting through other errors: that run may be restarting ZooKeeper.
     if (
-      failure instanceof ClusterLockedError ||
-      (failure !== undefined && !(failure instanceof ClusterBusyError) && !busy)
+      idleCheckError instanceof ClusterLockedError ||
+      (idleCheckError !== undefined && !(idleCheckError instanceof ClusterBusyError) && !lastBusyError)
     )
-      throw failure
-    if (failure === undefined) {
+      throw idleCheckError
+    if (idleCheckError === undefined) {
       try {
         return await work()
       } catch (error) {
-        const conflict =
+        const conflictError =
           error instanceof ClusterBusyError ? error : isTransientOutage(error) && (await findActiveRun(assertIdle))
-        if (!conflict) throw error
-        busy = conflict
+        if (!conflictError) throw error
+        lastBusyError = conflictError
       }
     }
-    if (failure instanceof ClusterBusyError) busy = failure
-    const timeLeft = end - time.now()
-    if (timeLeft <= 0) throw busy ? skippedError(busy, policy.timeoutSeconds) : failure
-    await time.pause(Math.min(timeLeft, pollIntervalMs))
+    if (idleCheckError instanceof ClusterBusyError) lastBusyError = idleCheckError
+    const timeLeftMs = deadlineMs - clock.now()
+    if (timeLeftMs <= 0) throw lastBusyError ? skippedError(lastBusyError, policy.timeoutSeconds) : idleCheckError
+    await clock.pause(Math.min(timeLeftMs, pollIntervalMs))
   }
 }
 
-async function catchError(question: () => Promise<void>): Promise<unknown> {
+async function catchError(runCheck: () => Promise<void>): Promise<unknown> {
   try {
-    await question()
+    await runCheck()
     return undefined
   } catch (error) {
     return error ?? new OperationError('it failed without a reason')

@@ -23,10 +23,10 @@ export async function lookUpAccount(named: string | undefined, environment: Node
 }
 
 /** Returns the user's passwd(5) line, or '' if there is no such user. */
-async function readPasswdEntry(name: string): Promise<string> {
-  if (!/^[a-z_][\w.-]*\$?$/i.test(name)) return ''
+async function readPasswdEntry(accountName: string): Promise<string> {
+  if (!/^[a-z_][\w.-]*\$?$/i.test(accountName)) return ''
   try {
-    return (await promisify(execFile)('getent', ['passwd', name])).stdout
+    return (await promisify(execFile)('getent', ['passwd', accountName])).stdout
   } catch (error) {
     // getent(1): 2 means "not found".
     if (hasErrorCode(error, '2')) return ''

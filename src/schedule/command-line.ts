@@ -36,12 +36,12 @@ export const getScheduledBackupFlags = ({
   reason: false,
 })
 
-export const buildScheduledArgv = (line: ScheduledCommand): readonly string[] => [
-  line.launcher,
+export const buildScheduledArgv = (scheduledCommand: ScheduledCommand): readonly string[] => [
+  scheduledCommand.launcher,
   'backup',
-  ...Object.entries(getScheduledBackupFlags(line)).flatMap(([name, value]) => {
-    if (value === false) return []
-    return value === true ? [`--${name}`] : [`--${name}`, value]
+  ...Object.entries(getScheduledBackupFlags(scheduledCommand)).flatMap(([flagName, flagValue]) => {
+    if (flagValue === false) return []
+    return flagValue === true ? [`--${flagName}`] : [`--${flagName}`, flagValue]
   }),
 ]
 
@@ -71,8 +71,8 @@ const maxCronCommandLength = 999
  * Escapes % in a cron command, since an unescaped one ends the command (crontab(5)).
  * @throws UnwritableScheduleValueError if the line is too long
  */
-export function escapeCronCommand(shell: string): string {
-  const escaped = shell.replaceAll('%', '\\%')
+export function escapeCronCommand(shellCommand: string): string {
+  const escaped = shellCommand.replaceAll('%', '\\%')
   if (escaped.length <= maxCronCommandLength) return escaped
   throw new UnwritableScheduleValueError(
     `the line has ${escaped.length} characters; cron takes ${maxCronCommandLength}: use shorter paths`,

@@ -12,8 +12,8 @@ export const noCronDaemon: ScheduleProblem = {
 const cronProcessNames = ['cron', 'crond']
 
 export async function isCronDaemonRunning(): Promise<boolean> {
-  const pids = (await readdir('/proc')).filter(name => /^\d+$/.test(name))
+  const pids = (await readdir('/proc')).filter(entryName => /^\d+$/.test(entryName))
   // Processes may end while we look.
-  const commandLines = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))
-  return commandLines.some(name => cronProcessNames.includes(name.trim()))
+  const processNames = await Promise.all(pids.map(pid => readFile(`/proc/${pid}/comm`, 'utf8').catch(() => '')))
+  return processNames.some(processName => cronProcessNames.includes(processName.trim()))
 }

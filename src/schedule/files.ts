@@ -31,12 +31,12 @@ export interface ScheduleFile {
  * Replaces the dots in a cluster name, because cron.d ignores file names with dots (run-parts(8)). Cluster names have
  * no underscores, so the result stays unique.
  */
-const slug = (cluster: string): string => cluster.replaceAll('.', '_')
+const slug = (clusterName: string): string => clusterName.replaceAll('.', '_')
 
-export const getCronFilePath = (cluster: string): string => `/etc/cron.d/dcosctl-${slug(cluster)}`
-export const getScheduleUnitName = (cluster: string): string => `dcosctl-backup-${slug(cluster)}`
-export const getServiceUnitPath = (cluster: string): string =>
-  `/etc/systemd/system/${getScheduleUnitName(cluster)}.service`
+export const getCronFilePath = (clusterName: string): string => `/etc/cron.d/dcosctl-${slug(clusterName)}`
+export const getScheduleUnitName = (clusterName: string): string => `dcosctl-backup-${slug(clusterName)}`
+export const getServiceUnitPath = (clusterName: string): string =>
+  `/etc/systemd/system/${getScheduleUnitName(clusterName)}.service`
 export const getTimerUnitPath = (cluster: string): string => `/etc/systemd/system/${getScheduleUnitName(cluster)}.timer`
 
 /**
@@ -54,10 +54,10 @@ export function renderScheduleFiles(schedule: Schedule): readonly ScheduleFile[]
 }
 
 function crontab({ facts, expression, line, environment, mail }: Schedule): string {
-  const settings = { SHELL: '/bin/sh', ...environment, ...(mail === undefined ? {} : { MAILTO: mail }) }
+  const cronVariables = { SHELL: '/bin/sh', ...environment, ...(mail === undefined ? {} : { MAILTO: mail }) }
   return [
     `# Backup of the cluster ${facts.cluster}. To change it:  dcosctl backup schedule`,
-    ...Object.entries(settings).map(([name, value]) => `${name}=${crontabValue(value)}`),
+    ...Object.entries(cronVariables).map(([variableName, value]) => `${variableName}=${crontabValue(value)}`),
     `${expression.text} ${facts.user} ${escapeCronCommand(quoteShellCommand(buildScheduledArgv(line)))}`,
     '', // cron ignores a last line that has no line end
   ].join('\n')
@@ -79,7 +79,7 @@ After=network-online.target
 Type=oneshot
 User=${facts.user}
 ${Object.entries(environment)
-  .map(([name, value]) => `Environment=${quoteSystemdSettingValue(`${name}=${value}`)}\n`)
+  .map(([variableName, value]) => `Environment=${quoteSystemdSettingValue(`${variableName}=${value}`)}\n`)
   .join('')}WorkingDirectory=${facts.home.replaceAll('%', '%%')}
 ExecStart=${quoteSystemdExecCommand(buildScheduledArgv(line))}
 # 5: skipped, because an upgrade or restore is running.
@@ -95,7 +95,7 @@ Description=Backup schedule of the cluster ${facts.cluster}
 [Timer]
 # ${expression.text}
 ${cronToOnCalendar(expression)
-  .map(line => `OnCalendar=${line}\n`)
+  .map(calendarSpec => `OnCalendar=${calendarSpec}\n`)
   .join('')}AccuracySec=1s
 RandomizedDelaySec=${facts.jitter}
 Persistent=true
@@ -105,14 +105,14 @@ WantedBy=timers.target
 `
 
 /** Returns the environment variables from a crontab or service that `renderScheduleFiles` wrote. */
-export function parseScheduleEnvironment(text: string): Readonly<Record<string, string>> {
+export function parseScheduleEnvironment(fileText: string): Readonly<Record<string, string>> {
   const unquote = (value: string) => value.replace(/^"(.*)"$/, '$1')
-  const settings = text.includes('\n[Service]\n')
-    ? [...text.matchAll(/^Environment=(.*)$/gm)].map(([, setting = '']) =>
-        unquote(setting).replaceAll(/\\(.)/g, '$1').replaceAll('%%', '%'),
+  const assignments = fileText.includes('\n[Service]\n')
+    ? [...fileText.matchAll(/^Environment=(.*)$/gm)].map(([, assignment = '']) =>
+        unquote(assignment).replaceAll(/\\(.)/g, '$1').replaceAll('%%', '%'),
       )
-    : [...text.matchAll(/^(\w+=)(.*)$/gm)].map(([, name, value = '']) => name + unquote(value))
-  return Object.fromEntries(settings.map(setting => setting.split(/=(.*)/s, 2)))
+    : [...fileText.matchAll(/^(\w+=)(.*)$/gm)].map(([, nameWithEquals, value = '']) => nameWithEquals + unquote(value))
+  return Object.fromEntries(assignments.map(assignment => assignment.split(/=(.*)/s, 2)))
 }
 
 const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
@@ -122,11 +122,11 @@ const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
  * several do. So cron's rule that either the day of the month or the day of the week may match translates exactly.
  */
 export function cronToOnCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
-  const time = `${formatField(hours)}:${formatField(minutes)}:00`
-  const line = (weekday: string, day: string) => `${weekday}*-${formatField(months)}-${day} ${time}`
-  const weekdayLine = line(`${weekdays.values.map(value => weekdayNames[value]).join(',')} `, '*')
-  if (weekdays.every) return [line('', formatField(days))]
-  return days.every ? [weekdayLine] : [line('', formatField(days)), weekdayLine]
+  const timeSpec = `${formatField(hours)}:${formatField(minutes)}:00`
+  const formatCalendarLine = (weekday: string, day: string) => `${weekday}*-${formatField(months)}-${day} ${timeSpec}`
+  const weekdayLine = formatCalendarLine(`${weekdays.values.map(value => weekdayNames[value]).join(',')} `, '*')
+  if (weekdays.every) return [formatCalendarLine('', formatField(days))]
+  return days.every ? [weekdayLine] : [formatCalendarLine('', formatField(days)), weekdayLine]
 }
 
 const formatField = ({ every, values }: CronField): string =>

@@ -27,38 +27,38 @@ export interface SchedulePromptOptions {
 export async function installSchedule(
   made: RenderedSchedule,
   account: UserAccount,
-  prompt: SchedulePromptOptions,
+  promptOptions: SchedulePromptOptions,
 ): Promise<'installed' | 'was there'> {
   const { facts } = made.schedule
   await assertCanInstall(made)
-  const timer: SystemdTimer | undefined =
+  const systemdTimer: SystemdTimer | undefined =
     facts.system === 'systemd'
       ? { unit: `${getScheduleUnitName(facts.cluster)}.timer`, systemctl: runSystemctl }
       : undefined
-  const changes = await Promise.all(made.files.map(describeChange))
-  if (changes.every(change => change === undefined)) {
-    if (timer) await enableTimer(timer)
+  const changeTexts = await Promise.all(made.files.map(describeChange))
+  if (changeTexts.every(changeText => changeText === undefined)) {
+    if (systemdTimer) await enableTimer(systemdTimer)
     return 'was there'
   }
-  for (const change of changes) if (change !== undefined) prompt.show(`${change.trimEnd()}\n`)
-  prompt.show(`Trying the backup command as cron would run it, as ${account.name} …`)
+  for (const changeText of changeTexts) if (changeText !== undefined) promptOptions.show(`${changeText.trimEnd()}\n`)
+  promptOptions.show(`Trying the backup command as cron would run it, as ${account.name} …`)
   await dryRunScheduledCommand(made.schedule, account)
   await confirmByTypingName(
     facts.cluster,
     `Back up ${facts.cluster} at ${facts.cron}, as ${account.name}`,
-    prompt.confirm,
+    promptOptions.confirm,
   )
-  await writeAndActivateSchedule(made.files, timer)
+  await writeAndActivateSchedule(made.files, systemdTimer)
   return 'installed'
 }
 
 async function assertCanInstall({ schedule: { facts, environment } }: RenderedSchedule): Promise<void> {
-  const variables = environment.XDG_STATE_HOME ? [`XDG_STATE_HOME=${environment.XDG_STATE_HOME}`] : []
+  const sudoAssignments = environment.XDG_STATE_HOME ? [`XDG_STATE_HOME=${environment.XDG_STATE_HOME}`] : []
   if (process.getuid?.() !== 0)
     throw refusedError(
       `Only root can install a schedule.`,
       suggest`to see what would be installed, add:  --plan`,
-      suggest`to install it:  sudo ${variables} ${facts.launcher} backup schedule --config ${facts.config} …`,
+      suggest`to install it:  sudo ${sudoAssignments} ${facts.launcher} backup schedule --config ${facts.config} …`,
     )
   if (facts.system === 'cron' && !existsSync('/etc/cron.d'))
     throw refusedError('There is no /etc/cron.d on this host.', suggest`install cron, or use:  --system systemd`)
@@ -77,16 +77,16 @@ async function assertCanInstall({ schedule: { facts, environment } }: RenderedSc
  * @throws DcosctlError REFUSED if dcosctl did not write the file
  */
 async function describeChange({ path, text }: ScheduleFile): Promise<string | undefined> {
-  const state = await inspectManagedFile(path)
-  switch (state.kind) {
+  const fileState = await inspectManagedFile(path)
+  switch (fileState.kind) {
     case 'absent':
       return `New: ${path}\n\n${text}`
     case 'foreign':
       throw refusedError(`${path} exists, and dcosctl did not write it.`, 'move it away if you no longer need it')
     case 'as-written':
-      return state.text === text ? undefined : `Changes ${path}:\n\n${formatDiff(state.text, text)}`
+      return fileState.text === text ? undefined : `Changes ${path}:\n\n${formatDiff(fileState.text, text)}`
     case 'edited':
-      return `Changes ${path}. It was edited by hand, and the edits will be lost:\n\n${formatDiff(state.text, text)}`
+      return `Changes ${path}. It was edited by hand, and the edits will be lost:\n\n${formatDiff(fileState.text, text)}`
   }
 }
 

@@ -12,13 +12,13 @@ export interface InstalledSchedule {
 }
 
 /** Returns an entry for cron and one for systemd, each only if at least one of its files exists. */
-export async function findInstalledSchedules(cluster: string): Promise<readonly InstalledSchedule[]> {
-  const places = [
-    ['cron', [getCronFilePath(cluster)]],
-    ['systemd', [getServiceUnitPath(cluster), getTimerUnitPath(cluster)]],
+export async function findInstalledSchedules(clusterName: string): Promise<readonly InstalledSchedule[]> {
+  const pathsBySystem = [
+    ['cron', [getCronFilePath(clusterName)]],
+    ['systemd', [getServiceUnitPath(clusterName), getTimerUnitPath(clusterName)]],
   ] as const
   const schedules = await Promise.all(
-    places.map(async ([system, paths]) => ({
+    pathsBySystem.map(async ([system, paths]) => ({
       system,
       files: await Promise.all(paths.map(async path => ({ path, seen: await inspectManagedFile(path) }))),
     })),

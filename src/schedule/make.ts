@@ -43,14 +43,14 @@ export function buildSchedule(
   { file, configPath, root, environment }: DcosctlInstallation,
   stateHome = getDefaultStateHome(account.home),
 ): RenderedSchedule {
-  const text = flags.cron ?? file.schedule.cron
-  if (text === undefined)
+  const cronText = flags.cron ?? file.schedule.cron
+  if (cronText === undefined)
     throw usageError(
       'Say when to back up.',
       suggest`for example, every night at four:  --cron '0 4 * * *'`,
       'or add  schedule: { cron: … }  to the cluster file',
     )
-  const jitter = flags.jitter ?? file.schedule.jitter
+  const jitterText = flags.jitter ?? file.schedule.jitter
   const waitIfBusy = flags['wait-if-busy'] ?? file.schedule.waitIfBusy
   if (waitIfBusy !== undefined) parseDurationFlag('wait-if-busy', waitIfBusy)
   const system = flags.system ?? file.schedule.system ?? (existsSync('/etc/cron.d') ? 'cron' : 'systemd')
@@ -60,17 +60,17 @@ export function buildSchedule(
       'use `notify:` in the cluster file instead of --mail',
       suggest`or use:  --system cron`,
     )
-  const seconds = parseDurationFlag('jitter', jitter)
+  const jitterSeconds = parseDurationFlag('jitter', jitterText)
   const launcher = join(root, 'bin', 'dcosctl')
   try {
-    const expression = parseCron(text)
+    const expression = parseCron(cronText)
     const schedule: Schedule = {
       facts: {
         cluster: file.cluster.name,
         id: file.cluster.id,
         system,
         cron: expression.text,
-        jitter: seconds,
+        jitter: jitterSeconds,
         user: account.name,
         home: account.home,
         launcher,
@@ -80,7 +80,7 @@ export function buildSchedule(
       line: {
         launcher,
         config: configPath,
-        startWithin: system === 'cron' && seconds > 0 ? jitter : undefined,
+        startWithin: system === 'cron' && jitterSeconds > 0 ? jitterText : undefined,
         waitIfBusy,
       },
       environment: {
@@ -106,11 +106,11 @@ function validateMailAddress(address: string | undefined): string | undefined {
 }
 
 /** Returns cron's default PATH, with Node's folder in front if dcosctl does not bundle its own Node. */
-function buildPath(root: string): string {
+function buildPath(installFolder: string): string {
   const defaultPaths = ['/usr/bin', '/bin']
-  const node = dirname(process.execPath)
-  const hasOwn = ['node_modules/node/bin/node', 'runtime/node'].some(path => existsSync(join(root, path)))
-  return [...(hasOwn || defaultPaths.includes(node) ? [] : [node]), ...defaultPaths].join(':')
+  const nodeBinFolder = dirname(process.execPath)
+  const hasOwn = ['node_modules/node/bin/node', 'runtime/node'].some(path => existsSync(join(installFolder, path)))
+  return [...(hasOwn || defaultPaths.includes(nodeBinFolder) ? [] : [nodeBinFolder]), ...defaultPaths].join(':')
 }
 
 /** Variables for Node and the S3 client that contain no secrets. */
@@ -129,15 +129,15 @@ const inheritedVariables = [
 ]
 
 function pickInheritedVariables(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const variables = inheritedVariables.flatMap(name => {
-    const value = environment[name]
-    return value ? [[name, value] as const] : []
+  const variables = inheritedVariables.flatMap(variableName => {
+    const value = environment[variableName]
+    return value ? [[variableName, value] as const] : []
   })
-  for (const [name, value] of variables) {
+  for (const [variableName, value] of variables) {
     const url = URL.parse(value)
-    if (url?.username || url?.password || (/_proxy$/i.test(name) && value.includes('@')))
+    if (url?.username || url?.password || (/_proxy$/i.test(variableName) && value.includes('@')))
       throw new UnwritableScheduleValueError(
-        `${name} holds a user or password, and everybody can read the installed file`,
+        `${variableName} holds a user or password, and everybody can read the installed file`,
       )
   }
   return Object.fromEntries(variables)

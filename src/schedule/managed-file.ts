@@ -29,17 +29,17 @@ export type ManagedFileState =
 
 /** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
 export function addChecksumAndMetadataHeader(metadata: ScheduleMetadata, body: string): string {
-  const content = `# ${JSON.stringify(metadata)}\n${body}`
-  return `${marker}${digest(content)}\n${content}`
+  const checksummedText = `# ${JSON.stringify(metadata)}\n${body}`
+  return `${marker}${digest(checksummedText)}\n${checksummedText}`
 }
 
 /** Determines from the header whether dcosctl wrote this text, and whether it has been edited. Pure. */
 export function classifyManagedFile(text: string): ManagedFileState {
-  const end = text.indexOf('\n')
-  const content = text.slice(end + 1)
-  if (end < 0 || !text.startsWith(marker)) return { kind: 'foreign', text }
-  const kind = text.slice(marker.length, end) === digest(content) ? 'as-written' : 'edited'
-  return { kind, text, facts: parseMetadata(content.split('\n')[0] ?? '') }
+  const firstLineEnd = text.indexOf('\n')
+  const checksummedText = text.slice(firstLineEnd + 1)
+  if (firstLineEnd < 0 || !text.startsWith(marker)) return { kind: 'foreign', text }
+  const kind = text.slice(marker.length, firstLineEnd) === digest(checksummedText) ? 'as-written' : 'edited'
+  return { kind, text, facts: parseMetadata(checksummedText.split('\n')[0] ?? '') }
 }
 
 export async function inspectManagedFile(path: string): Promise<ManagedFileState> {

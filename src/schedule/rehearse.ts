@@ -15,8 +15,8 @@ const timeoutMs = 300_000
  * @throws DcosctlError REFUSED with the output of the command
  */
 export async function dryRunScheduledCommand({ line, environment }: Schedule, account: UserAccount): Promise<void> {
-  const shell = `${quoteShellCommand(buildScheduledArgv(line))} --plan`
-  const { exit, said: output } = await runShellAsAccount(account, shell, environment, timeoutMs)
+  const shellCommand = `${quoteShellCommand(buildScheduledArgv(line))} --plan`
+  const { exit, said: output } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
   if (exit === 0) return
   const told = output.trimEnd() || 'It printed nothing.'
   throw new DcosctlError('REFUSED', {
@@ -39,33 +39,33 @@ interface CommandResult {
 /** Runs a shell command the way cron does. Only root can run it as another user. */
 export function runShellAsAccount(
   account: UserAccount,
-  shell: string,
+  shellCommand: string,
   environment: Schedule['environment'],
   timeoutMs: number,
 ): Promise<CommandResult> {
-  const asUser = account.uid === userInfo().uid ? [] : buildSetprivArgs(account)
-  const [file = '', ...args] = [...asUser, '/bin/sh', '-c', `cd "$HOME" && ${shell}`]
+  const setprivArgs = account.uid === userInfo().uid ? [] : buildSetprivArgs(account)
+  const [program = '', ...args] = [...setprivArgs, '/bin/sh', '-c', `cd "$HOME" && ${shellCommand}`]
   const { promise, resolve, reject } = Promise.withResolvers<CommandResult>()
   // In a new session there is no terminal, so nothing can ask for input.
-  const child = spawn(file, args, {
+  const child = spawn(program, args, {
     cwd: '/',
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
     env: { ...environment, SHELL: '/bin/sh', LOGNAME: account.name, USER: account.name },
   })
-  let output = ''
+  let stderrText = ''
   let hasTimedOut = false
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    output += text
+  child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+    stderrText += chunk
   })
-  const timer = setTimeout(() => {
+  const killTimer = setTimeout(() => {
     hasTimedOut = true
-    output += `Killed after ${timeoutMs / 1000} s.\n`
+    stderrText += `Killed after ${timeoutMs / 1000} s.\n`
     if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
   }, timeoutMs)
   child.on('error', reject)
-  child.on('close', code => resolve({ exit: code ?? exitCodes.BUG.exit, said: output, hasTimedOut }))
-  return promise.finally(() => clearTimeout(timer))
+  child.on('close', exitCode => resolve({ exit: exitCode ?? exitCodes.BUG.exit, said: stderrText, hasTimedOut }))
+  return promise.finally(() => clearTimeout(killTimer))
 }
 
 /** Uses setpriv(1) to switch to the user and the groups that cron would set, without a PAM session. */

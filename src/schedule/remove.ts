@@ -13,8 +13,8 @@ import { isSystemdRunning, runSystemctl } from './systemctl.ts'
  * Removes a cluster's schedule, and returns the removed paths.
  * @throws DcosctlError REFUSED for files that dcosctl did not write, and without root
  */
-export async function removeSchedule(cluster: string, prompt: SchedulePromptOptions): Promise<readonly string[]> {
-  const schedules = await findInstalledSchedules(cluster)
+export async function removeSchedule(clusterName: string, prompt: SchedulePromptOptions): Promise<readonly string[]> {
+  const schedules = await findInstalledSchedules(clusterName)
   const allFiles = schedules.flatMap(({ files }) => files)
   const foreignPaths = allFiles.filter(({ seen }) => seen.kind === 'foreign').map(({ path }) => path)
   if (foreignPaths.length > 0)
@@ -28,22 +28,22 @@ export async function removeSchedule(cluster: string, prompt: SchedulePromptOpti
   for (const { path, seen } of allFiles) {
     if (seen.kind !== 'edited') continue
     prompt.show(`${path} was edited by hand:\n\n${seen.text}`)
-    await confirmByTypingName(cluster, `Remove ${path} with its edits`, prompt.confirm)
+    await confirmByTypingName(clusterName, `Remove ${path} with its edits`, prompt.confirm)
   }
   const removedPaths: string[] = []
-  for (const schedule of schedules) removedPaths.push(...(await removeOne(cluster, schedule)))
+  for (const schedule of schedules) removedPaths.push(...(await removeOne(clusterName, schedule)))
   return removedPaths
 }
 
-async function removeOne(cluster: string, { system, files }: InstalledSchedule): Promise<readonly string[]> {
-  const paths = files.filter(({ seen }) => seen.kind !== 'absent').map(({ path }) => path)
-  const timer = paths.find(path => path.endsWith('.timer'))
-  if (timer && isSystemdRunning()) await runSystemctl('disable', '--now', `${getScheduleUnitName(cluster)}.timer`)
+async function removeOne(clusterName: string, { system, files }: InstalledSchedule): Promise<readonly string[]> {
+  const existingPaths = files.filter(({ seen }) => seen.kind !== 'absent').map(({ path }) => path)
+  const timer = existingPaths.find(path => path.endsWith('.timer'))
+  if (timer && isSystemdRunning()) await runSystemctl('disable', '--now', `${getScheduleUnitName(clusterName)}.timer`)
   // Remove the timer before its service, so that no timer is left without a service.
-  for (const path of paths.toReversed()) {
+  for (const path of existingPaths.toReversed()) {
     await rm(path, { force: true })
     await fsyncFolder(dirname(path))
   }
   if (system === 'systemd' && isSystemdRunning()) await runSystemctl('daemon-reload')
-  return paths
+  return existingPaths
 }

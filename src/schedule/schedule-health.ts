@@ -17,9 +17,9 @@ const takeBackupSuggestion = suggest`take one, and see why it fails:  dcosctl ba
 
 export function findLastBackupProblem(
   { started, ended }: LastBackupRecord,
-  state: PreviousBackupState,
+  backupState: PreviousBackupState,
 ): ScheduleProblem | undefined {
-  switch (state.kind) {
+  switch (backupState.kind) {
     case 'ended':
       if (!ended || ended.exit === 0 || ended.code === 'SKIPPED') return undefined
       if (ended.code === 'CHECK_FAILED')
@@ -27,13 +27,13 @@ export function findLastBackupProblem(
       return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: takeBackupSuggestion }
     case 'killed':
       return {
-        what: `the last backup, started ${started}, was killed (process ${state.pid})`,
+        what: `the last backup, started ${started}, was killed (process ${backupState.pid})`,
         next: takeBackupSuggestion,
       }
     case 'hangs':
       return {
-        what: `the last backup, started ${started}, seems to hang (process ${state.pid})`,
-        next: suggest`end it, then take a new one:  kill ${state.pid}`,
+        what: `the last backup, started ${started}, seems to hang (process ${backupState.pid})`,
+        next: suggest`end it, then take a new one:  kill ${backupState.pid}`,
       }
     case 'at work':
     case 'unknown':
@@ -53,31 +53,31 @@ const graceMs = 5 * 60_000
 /**
  * Reports a newest good backup that is too old, but only after two missed backups, since an upgrade may cause one to be
  * skipped. Counts scheduled times rather than hours, because `30 1 * * 1-5` skips weekends.
- * @param until now, or the start of a backup that is running
+ * @param dueCutoff now, or the start of a backup that is running
  */
 export function findBackupAgeProblem(
-  lookup: NewestBackupLookup,
+  newestLookup: NewestBackupLookup,
   timing: ScheduleTiming,
-  until: Date,
+  dueCutoff: Date,
   now: Date,
 ): ScheduleProblem | undefined {
-  if ('unknown' in lookup)
+  if ('unknown' in newestLookup)
     return {
-      what: `the age of the newest good backup is unknown (${lookup.unknown})`,
+      what: `the age of the newest good backup is unknown (${newestLookup.unknown})`,
       next: suggest`find out why the store does not answer:  dcosctl backup list`,
     }
-  const { good } = lookup
-  const [lastDue, previousDue] = listDueTimes(timing, until)
+  const { good } = newestLookup
+  const [lastDue, previousDue] = listDueTimes(timing, dueCutoff)
   if (!good)
     return (
       lastDue && {
-        what: `${explainNoGoodBackup(lookup)}, and one was due ${lastDue.toISOString()}`,
+        what: `${explainNoGoodBackup(newestLookup)}, and one was due ${lastDue.toISOString()}`,
         next: takeBackupSuggestion,
       }
     )
   if (!previousDue || Date.parse(good.finished) >= previousDue.getTime()) return undefined
-  const age = formatAge(good.finished, now)
-  const message = `the newest good backup, ${good.backup}, is ${age} old, and two were due since`
+  const ageText = formatAge(good.finished, now)
+  const message = `the newest good backup, ${good.backup}, is ${ageText} old, and two were due since`
   return { what: message, next: takeBackupSuggestion }
 }
 
@@ -91,15 +91,15 @@ export function findMissedScheduledBackup(
 ): ScheduleProblem | undefined {
   const [dueAt] = listDueTimes(timing, now)
   if (!dueAt || !ended || Date.parse(ended.at) >= dueAt.getTime()) return undefined
-  const log = timing.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
+  const journalFilter = timing.facts.system === 'cron' ? shell`-t CRON -t CROND -t crond` : shell`-u 'dcosctl-backup-*'`
   return {
     what: `the backup that was due ${dueAt.toISOString()} did not start`,
-    next: suggest`if this host was on, see why:  sudo journalctl ${log}`,
+    next: suggest`if this host was on, see why:  sudo journalctl ${journalFilter}`,
   }
 }
 
 /** Returns the last two times at which a backup was due, newest first. */
 function listDueTimes({ facts, since }: ScheduleTiming, until: Date): readonly Date[] {
   const cutoff = new Date(until.getTime() - facts.jitter * 1000 - graceMs)
-  return getPreviousStarts(facts, 2, cutoff).filter(start => start > since)
+  return getPreviousStarts(facts, 2, cutoff).filter(startTime => startTime > since)
 }

@@ -44,17 +44,17 @@ export async function setUpSchedule(
   const rendered = buildSchedule(flags, account, { file, configPath: path, root, environment }, stateHome)
   const keyWarning = (await warnOfNewKey(stateHome)) ?? (await warnOfUntrustedKey(file, stateHome, environment))
   if (keyWarning && !flags.plan) show(keyWarning)
-  const warning = warnOfLeftOutStart(rendered.schedule.facts, new Date())
-  if (warning) show(String(warning))
-  const nextStarts = getNextStarts(rendered.schedule.facts, 3, new Date()).map(time => time.toISOString())
+  const skippedStartWarning = warnOfLeftOutStart(rendered.schedule.facts, new Date())
+  if (skippedStartWarning) show(String(skippedStartWarning))
+  const nextStarts = getNextStarts(rendered.schedule.facts, 3, new Date()).map(startTime => startTime.toISOString())
   const status = flags.plan ? 'planned' : await installSchedule(rendered, account, { confirm: flags.confirm, show })
   if (!flags.plan && rendered.schedule.facts.system === 'cron' && !(await isCronDaemonRunning()))
     show(`Warning: ${noCronDaemon.what}.\nNo backup is taken until you ${noCronDaemon.next}`)
-  const paths = rendered.files.map(entry => entry.path).join(', ')
+  const pathListText = rendered.files.map(scheduleFile => scheduleFile.path).join(', ')
   const texts = {
     planned: formatSchedulePreview(rendered),
-    installed: suggest`Installed ${paths}. Check it with:  dcosctl backup schedule show`,
-    'was there': `Already installed: ${paths}.`,
+    installed: suggest`Installed ${pathListText}. Check it with:  dcosctl backup schedule show`,
+    'was there': `Already installed: ${pathListText}.`,
   }
   return { text: String(texts[status]), json: { status, files: rendered.files, next: nextStarts }, error: undefined }
 }

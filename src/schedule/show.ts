@@ -50,30 +50,30 @@ export interface ScheduleReport {
   readonly next: readonly Suggestion[]
 }
 
-export const getScheduleReport = async (file: ClusterFile, now: Date): Promise<ScheduleReport> =>
-  buildScheduleReport(file, await findInstalledSchedules(file.cluster.name), now)
+export const getScheduleReport = async (clusterFile: ClusterFile, now: Date): Promise<ScheduleReport> =>
+  buildScheduleReport(clusterFile, await findInstalledSchedules(clusterFile.cluster.name), now)
 
 export async function buildScheduleReport(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   schedules: readonly InstalledSchedule[],
   now: Date,
 ): Promise<ScheduleReport> {
-  const { name, id } = file.cluster
+  const { name, id } = clusterFile.cluster
   const mainSchedule = schedules.find(schedule => getScheduleMetadata(schedule))
   const facts = mainSchedule && getScheduleMetadata(mainSchedule)
-  const environment = mainSchedule ? getStateEnvironment(mainSchedule) : process.env
-  const [lastLookup, { newest, states }, fileProblems, since] = await Promise.all([
-    lookUpLastBackup(getLastBackupRecordPath(environment, name), id, now),
-    findNewestGoodBackupInAllStores(file, { ...process.env, ...environment }),
+  const stateEnvironment = mainSchedule ? getStateEnvironment(mainSchedule) : process.env
+  const [lastLookup, { newest, states }, scheduleProblems, since] = await Promise.all([
+    lookUpLastBackup(getLastBackupRecordPath(stateEnvironment, name), id, now),
+    findNewestGoodBackupInAllStores(clusterFile, { ...process.env, ...stateEnvironment }),
     Promise.all(schedules.map(schedule => findScheduleProblems(schedule, now))),
     mainSchedule && getLastWriteTime(mainSchedule),
   ])
   const lastBackup = lastLookup && 'record' in lastLookup ? lastLookup : undefined
-  const until = lastBackup?.state.kind === 'at work' ? new Date(lastBackup.record.started) : now
+  const dueCutoff = lastBackup?.state.kind === 'at work' ? new Date(lastBackup.record.started) : now
   const problems = [
-    ...(schedules.length === 0 ? [nothingScheduled(name)] : fileProblems.flat()),
+    ...(schedules.length === 0 ? [nothingScheduled(name)] : scheduleProblems.flat()),
     lastBackup && findLastBackupProblem(lastBackup.record, lastBackup.state),
-    facts && since && findBackupAgeProblem(newest, { facts, since }, until, now),
+    facts && since && findBackupAgeProblem(newest, { facts, since }, dueCutoff, now),
     // Skip the problems of single stores if none answers, since that is reported above.
     ...states.flatMap(({ problem }) =>
       problem && !('unknown' in newest) ? { what: problem.says.replace(/\.$/, ''), next: problem.next[0] ?? '' } : [],
@@ -83,7 +83,7 @@ export async function buildScheduleReport(
     cluster: name,
     installed: schedules.map(schedule => {
       const metadata = getScheduleMetadata(schedule)
-      const nextStarts = metadata ? getNextStarts(metadata, 3, now).map(time => time.toISOString()) : []
+      const nextStarts = metadata ? getNextStarts(metadata, 3, now).map(startTime => startTime.toISOString()) : []
       return {
         system: schedule.system,
         files: schedule.files.map(({ path, seen }) => ({ path, is: seen.kind })),
@@ -104,15 +104,15 @@ type LastBackupLookup =
   | { readonly trouble: string }
   | null
 
-async function lookUpLastBackup(path: string, id: string, now: Date): Promise<LastBackupLookup> {
+async function lookUpLastBackup(recordPath: string, clusterId: string, now: Date): Promise<LastBackupLookup> {
   try {
-    const record = await readLastBackupRecord(path, id)
+    const record = await readLastBackupRecord(recordPath, clusterId)
     if (!record) return null
     const state = await getPreviousBackupState(record, now)
     if (state.kind !== 'killed') return { record, state }
-    const freshRecord = await readLastBackupRecord(path, id)
+    const freshRecord = await readLastBackupRecord(recordPath, clusterId)
     if (freshRecord?.started === record.started && !freshRecord.ended) return { record, state }
-    return lookUpLastBackup(path, id, now) // The backup ended between the two reads, so start over.
+    return lookUpLastBackup(recordPath, clusterId, now) // The backup ended between the two reads, so start over.
   } catch (error) {
     return { trouble: errorMessage(error) }
   }
@@ -120,33 +120,33 @@ async function lookUpLastBackup(path: string, id: string, now: Date): Promise<La
 
 async function getLastWriteTime({ files }: InstalledSchedule): Promise<Date> {
   const existingFiles = files.filter(({ seen }) => seen.kind !== 'absent')
-  const times = await Promise.all(existingFiles.map(async ({ path }) => (await stat(path)).mtimeMs))
-  return new Date(Math.max(...times))
+  const writeTimesMs = await Promise.all(existingFiles.map(async ({ path }) => (await stat(path)).mtimeMs))
+  return new Date(Math.max(...writeTimesMs))
 }
 
-const nothingScheduled = (cluster: string): ScheduleProblem => ({
-  what: `nothing is scheduled for ${cluster} on ${hostname()}`,
+const nothingScheduled = (clusterName: string): ScheduleProblem => ({
+  what: `nothing is scheduled for ${clusterName} on ${hostname()}`,
   next: suggest`schedule it:  sudo dcosctl backup schedule --cron '0 4 * * *'`,
 })
 
 /** Finds files that are missing or edited, a daemon that is not running, or a backup that does not start. */
 async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly ScheduleProblem[]> {
-  const facts = getScheduleMetadata(schedule)
-  const reinstallHint = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts?.cron ?? '0 4 * * *'}`
+  const metadata = getScheduleMetadata(schedule)
+  const reinstallHint = suggest`install it again:  sudo dcosctl backup schedule --cron ${metadata?.cron ?? '0 4 * * *'}`
   const problems: ScheduleProblem[] = schedule.files.flatMap(({ path, seen }) => {
     if (seen.kind === 'absent') return [{ what: `${path} is missing`, next: reinstallHint }]
     if (seen.kind === 'edited') return [{ what: `${path} was edited by hand`, next: reinstallHint }]
     return seen.kind === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: reinstallHint }] : []
   })
-  if (!facts) return problems
-  const missingPaths = [facts.launcher, facts.config].filter(path => !existsSync(path))
+  if (!metadata) return problems
+  const missingPaths = [metadata.launcher, metadata.config].filter(path => !existsSync(path))
   for (const path of missingPaths) problems.push({ what: `${path} no longer exists`, next: reinstallHint })
   if (schedule.system === 'cron' && !(await isCronDaemonRunning())) problems.push(noCronDaemon)
-  const timer = `${getScheduleUnitName(facts.cluster)}.timer`
+  const timer = `${getScheduleUnitName(metadata.cluster)}.timer`
   if (schedule.system === 'systemd' && !(await isUnitActive(timer)))
     problems.push({ what: `${timer} is not active`, next: suggest`start it:  sudo systemctl enable --now ${timer}` })
-  const notStarted = missingPaths.length > 0 ? undefined : await findWhyScheduledBackupCannotStart(schedule, facts)
-  return notStarted ? [...problems, notStarted] : problems
+  const startProblem = missingPaths.length > 0 ? undefined : await findWhyScheduledBackupCannotStart(schedule, metadata)
+  return startProblem ? [...problems, startProblem] : problems
 }
 
 /** Returns the setup problems. If there are none, a backup that did not start is reported as a problem by itself. */
@@ -172,13 +172,13 @@ export function formatScheduleReport(
   { cluster, installed, last, lastIs, newest, problems }: ScheduleReport,
   now: Date,
 ): string {
-  const lines = installed.flatMap(({ system, files, facts, next }) => [
+  const scheduleLines = installed.flatMap(({ system, files, facts, next }) => [
     labelled('By', `${system}: ${files.map(({ path, is }) => `${path} (${fileStateLabels[is] ?? is})`).join(', ')}`),
     ...(facts ? [labelled('When', `${facts.cron}${formatJitter(facts)}, as ${facts.user}`)] : []),
     ...(next.length > 0 ? [labelled('Next', next.map(time => formatLocalTime(new Date(time))).join(', '))] : []),
   ])
   return [
-    ...(lines.length > 0 ? lines : [`Nothing is scheduled for ${cluster} on this host.`]),
+    ...(scheduleLines.length > 0 ? scheduleLines : [`Nothing is scheduled for ${cluster} on this host.`]),
     labelled('Last', formatLastBackup(last, lastIs, now)),
     labelled('Newest', formatNewestBackup(newest, now)),
     ...problems.map(problem => labelled('Problem', problem)),
@@ -204,9 +204,9 @@ function formatJitter({ system, jitter, id }: ScheduleMetadata): string {
 /** Formats a time like `Sat 2026-11-28 02:00`, in the time zone of this host. */
 function formatLocalTime(time: Date): string {
   const padTwo = (value: number) => String(value).padStart(2, '0')
-  const day = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][time.getDay()]
-  const date = [time.getFullYear(), padTwo(time.getMonth() + 1), padTwo(time.getDate())].join('-')
-  return `${day} ${date} ${padTwo(time.getHours())}:${padTwo(time.getMinutes())}`
+  const weekdayName = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][time.getDay()]
+  const dateText = [time.getFullYear(), padTwo(time.getMonth() + 1), padTwo(time.getDate())].join('-')
+  return `${weekdayName} ${dateText} ${padTwo(time.getHours())}:${padTwo(time.getMinutes())}`
 }
 
 const lastStateLabels: Readonly<Record<PreviousBackupState['kind'], string>> = {
@@ -217,11 +217,11 @@ const lastStateLabels: Readonly<Record<PreviousBackupState['kind'], string>> = {
   unknown: 'running or killed',
 }
 
-function formatLastBackup(lastBackup: ScheduleReport['last'], lastIs: ScheduleReport['lastIs'], now: Date): string {
+function formatLastBackup(lastBackup: ScheduleReport['last'], lastState: ScheduleReport['lastIs'], now: Date): string {
   if (!lastBackup) return 'no backup was started here yet'
   if ('trouble' in lastBackup) return `? ${lastBackup.trouble}`
   const startedText = `started ${formatAge(lastBackup.started, now)} ago`
-  if (!lastBackup.ended) return `${startedText}; ${lastStateLabels[lastIs ?? 'unknown']}`
+  if (!lastBackup.ended) return `${startedText}; ${lastStateLabels[lastState ?? 'unknown']}`
   const { code, exit, what } = lastBackup.ended
   return code === 'DONE' ? `${startedText}: succeeded` : `${startedText}: ${code} (exit ${exit}): ${what}`
 }

@@ -14,11 +14,11 @@ import { readUnitLastRun } from './systemctl.ts'
 
 export async function findWhyScheduledBackupCannotStart(
   schedule: InstalledSchedule,
-  facts: ScheduleMetadata,
+  metadata: ScheduleMetadata,
 ): Promise<ScheduleProblem | undefined> {
   const [trialProblem, unitProblem] = await Promise.all([
-    tryStart(schedule, facts),
-    schedule.system === 'systemd' ? findUnitFailure(facts) : undefined,
+    tryStart(schedule, metadata),
+    schedule.system === 'systemd' ? findUnitFailure(metadata) : undefined,
   ])
   return trialProblem ?? unitProblem
 }
@@ -42,8 +42,8 @@ async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): 
       next: changeSuggestedCommand(reinstallHint, args => [...args, '--user', 'NAME']),
     }
   const words = ['backup', 'schedule', '--plan', '--cron', facts.cron, '--user', facts.user, '--config', facts.config]
-  const shell = quoteShellCommand([facts.launcher, ...words])
-  const trial = await runShellAsAccount(account, shell, environment, trialTimeoutMs).catch(() => undefined)
+  const shellCommand = quoteShellCommand([facts.launcher, ...words])
+  const trial = await runShellAsAccount(account, shellCommand, environment, trialTimeoutMs).catch(() => undefined)
   // Without setpriv, or on a busy host, the trial proves nothing.
   if (!trial || trial.exit === 0 || trial.hasTimedOut || trial.said.startsWith('setpriv:')) return undefined
   return {
@@ -56,21 +56,21 @@ async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): 
 const recordedExits: readonly number[] = Object.values(exitCodes).flatMap(({ exit }) => (exit > 2 ? exit : []))
 
 async function findUnitFailure({ cluster }: ScheduleMetadata): Promise<ScheduleProblem | undefined> {
-  const unit = `${getScheduleUnitName(cluster)}.service`
-  const last = await readUnitLastRun(unit)
+  const unitName = `${getScheduleUnitName(cluster)}.service`
+  const last = await readUnitLastRun(unitName)
   if (!last || last.result === 'success' || (last.result === 'exit-code' && recordedExits.includes(last.status)))
     return undefined
   const resultText = last.result === 'exit-code' ? `exit ${last.status}` : last.result
-  const output = extractFirstError(await last.output())
+  const firstError = extractFirstError(await last.output())
   return {
-    what: `the last start of ${unit} failed (${resultText})${output === undefined ? '' : `: ${output}`}`,
-    next: suggest`see why (sudo journalctl -u ${unit}), fix it, then:  sudo systemctl start ${unit}`,
+    what: `the last start of ${unitName} failed (${resultText})${firstError === undefined ? '' : `: ${firstError}`}`,
+    next: suggest`see why (sudo journalctl -u ${unitName}), fix it, then:  sudo systemctl start ${unitName}`,
   }
 }
 
 /** Returns the first error message, without the warnings before it and the hints after it. */
 function extractFirstError(output: string): string | undefined {
   const error = output.slice(Math.max(0, output.search(/^Error: /m))).replace(/^Error: /, '')
-  const [text = ''] = error.split(/^(?:Nothing was changed\.|Code: |Try this:)/m)
-  return truncateMessage(text.trim().replaceAll(/\s+/g, ' ').replace(/\.$/, '')) || undefined
+  const [errorText = ''] = error.split(/^(?:Nothing was changed\.|Code: |Try this:)/m)
+  return truncateMessage(errorText.trim().replaceAll(/\s+/g, ' ').replace(/\.$/, '')) || undefined
 }

@@ -16,10 +16,10 @@ function isLeftOutBy({ cron, system }: Timing): (time: Date) => boolean {
   return time => !hours.values.includes(time.getHours()) || !minutes.values.includes(time.getMinutes())
 }
 
-function listStarts(list: typeof getNextCronRuns, timing: Timing, count: number, from: Date): readonly Date[] {
+function listStarts(list: typeof getNextCronRuns, timing: Timing, count: number, fromTime: Date): readonly Date[] {
   const isLeftOut = isLeftOutBy(timing)
-  const starts = list({ text: timing.cron }, count, from)
-  const candidates = starts.some(isLeftOut) ? list({ text: timing.cron }, count + maxSkippedStarts, from) : starts
+  const starts = list({ text: timing.cron }, count, fromTime)
+  const candidates = starts.some(isLeftOut) ? list({ text: timing.cron }, count + maxSkippedStarts, fromTime) : starts
   return candidates.filter(time => !isLeftOut(time)).slice(0, count)
 }
 
@@ -34,10 +34,10 @@ export const getPreviousStarts = (timing: Timing, count: number, before: Date): 
 export function warnOfLeftOutStart(timing: Timing, now: Date): Suggestion | undefined {
   const { hours, minutes } = parseCron(timing.cron)
   if (timing.system === 'cron' || hours.values.length > 1) return undefined
-  const inAYear = now.getTime() + 366 * 24 * 3600 * 1000
+  const yearAheadMs = now.getTime() + 366 * 24 * 3600 * 1000
   const dailyCron = timing.cron.replace(/^\S+/, String(minutes.values[0]))
   const skippedStart = getNextCronRuns({ text: dailyCron }, 366, now).find(isLeftOutBy(timing))
-  if (!skippedStart || skippedStart.getTime() > inAYear) return undefined
-  const day = skippedStart.toLocaleDateString('sv')
-  return suggest`Warning: the clocks skip this time on ${day}, so systemd will take no backup\nthat night. Choose another hour, such as:  --cron '0 4 * * *'`
+  if (!skippedStart || skippedStart.getTime() > yearAheadMs) return undefined
+  const skippedDate = skippedStart.toLocaleDateString('sv')
+  return suggest`Warning: the clocks skip this time on ${skippedDate}, so systemd will take no backup\nthat night. Choose another hour, such as:  --cron '0 4 * * *'`
 }

@@ -16,10 +16,10 @@ export const getDefaultStateHome = (home: string): string => join(home, '.local'
 
 /** Returns the XDG_STATE_HOME that applies to the backups of a schedule, or undefined if it is not ours. */
 export function getInstalledStateHome(schedule: InstalledSchedule): string | undefined {
-  const facts = getScheduleMetadata(schedule)
-  const seen = schedule.files[0]?.seen
-  const named = seen && 'text' in seen ? parseScheduleEnvironment(seen.text).XDG_STATE_HOME : undefined
-  return facts && (named ?? getDefaultStateHome(facts.home))
+  const metadata = getScheduleMetadata(schedule)
+  const fileState = schedule.files[0]?.seen
+  const named = fileState && 'text' in fileState ? parseScheduleEnvironment(fileState.text).XDG_STATE_HOME : undefined
+  return metadata && (named ?? getDefaultStateHome(metadata.home))
 }
 
 /**
@@ -27,15 +27,15 @@ export function getInstalledStateHome(schedule: InstalledSchedule): string | und
  * the account's installed schedule, or the default.
  */
 export async function chooseStateHome(
-  cluster: string,
+  clusterName: string,
   account: UserAccount,
   environment: NodeJS.ProcessEnv,
 ): Promise<string> {
-  const folder = getStateFolder(environment)
-  if ((await stat(folder).catch(() => undefined))?.uid === account.uid) return dirname(folder)
-  const schedules = await findInstalledSchedules(cluster)
-  const previous = schedules.find(schedule => getScheduleMetadata(schedule)?.user === account.name)
-  return (previous && getInstalledStateHome(previous)) ?? getDefaultStateHome(account.home)
+  const stateFolder = getStateFolder(environment)
+  if ((await stat(stateFolder).catch(() => undefined))?.uid === account.uid) return dirname(stateFolder)
+  const schedules = await findInstalledSchedules(clusterName)
+  const previousSchedule = schedules.find(schedule => getScheduleMetadata(schedule)?.user === account.name)
+  return (previousSchedule && getInstalledStateHome(previousSchedule)) ?? getDefaultStateHome(account.home)
 }
 
 const readScheduleKey = (stateHome: string) =>
@@ -54,28 +54,28 @@ export async function warnOfNewKey(stateHome: string): Promise<string | undefine
 }
 
 export async function warnOfUntrustedKey(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   stateHome: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
-  const scheduled = await readScheduleKey(stateHome)
+  const scheduleKey = await readScheduleKey(stateHome)
   // Under sudo, the keys of this command are not those of the operator.
-  if (scheduled.kind !== 'usable' || environment.SUDO_USER !== undefined) return undefined
-  const { publicKey, comment } = scheduled.key
-  const trusted = await openAccountSigningKeys(file, environment).trusted()
-  if (trusted.some(signer => signer.publicKey.equals(publicKey))) return undefined
+  if (scheduleKey.kind !== 'usable' || environment.SUDO_USER !== undefined) return undefined
+  const { publicKey, comment } = scheduleKey.key
+  const trustedSigners = await openAccountSigningKeys(clusterFile, environment).trusted()
+  if (trustedSigners.some(signer => signer.publicKey.equals(publicKey))) return undefined
   return formatWarning(
-    `scheduled backups are signed with ${scheduled.path}, which you don't trust yet. To verify and restore them, add this entry to the list \`signers\` in the cluster file:`,
+    `scheduled backups are signed with ${scheduleKey.path}, which you don't trust yet. To verify and restore them, add this entry to the list \`signers\` in the cluster file:`,
     `'${comment} ${formatSshPublicKey(publicKey)}'`,
   )
 }
 
 export async function warnOfInstalledKey(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
-  const [stateHome] = (await findInstalledSchedules(file.cluster.name)).flatMap(
-    each => getInstalledStateHome(each) ?? [],
+  const [stateHome] = (await findInstalledSchedules(clusterFile.cluster.name)).flatMap(
+    schedule => getInstalledStateHome(schedule) ?? [],
   )
-  return stateHome && warnOfUntrustedKey(file, stateHome, environment)
+  return stateHome && warnOfUntrustedKey(clusterFile, stateHome, environment)
 }

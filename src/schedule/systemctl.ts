@@ -15,8 +15,8 @@ export async function runSystemctl(...args: readonly string[]): Promise<void> {
   try {
     await promisify(execFile)('systemctl', [...args], { timeout: 60_000 })
   } catch (error) {
-    const output = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : String(error)
-    throw new DcosctlError('REFUSED', { what: `systemctl ${args.join(' ')}: ${output}`, cause: error })
+    const errorOutput = error instanceof Error && 'stderr' in error ? String(error.stderr).trim() : String(error)
+    throw new DcosctlError('REFUSED', { what: `systemctl ${args.join(' ')}: ${errorOutput}`, cause: error })
   }
 }
 
@@ -36,8 +36,8 @@ interface UnitLastRun {
 
 /** Returns the result of the unit's last run, or undefined if systemd does not report one. */
 export async function readUnitLastRun(unit: string): Promise<UnitLastRun | undefined> {
-  const properties = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
-  const value = (name: string) => new RegExp(`^${name}=(.+)$`, 'm').exec(properties)?.[1]
+  const propertiesText = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
+  const value = (propertyName: string) => new RegExp(`^${propertyName}=(.+)$`, 'm').exec(propertiesText)?.[1]
   const result = value('Result')
   if (result === undefined) return undefined
   // Filter by pid, because the journal does not know the unit of a process that exits at once (systemd/systemd#2913).

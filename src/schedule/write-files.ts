@@ -43,8 +43,8 @@ interface PreviousFile {
 }
 
 async function readIfExists(path: string): Promise<string | undefined> {
-  const state = await inspectManagedFile(path)
-  return state.kind === 'absent' ? undefined : state.text
+  const fileState = await inspectManagedFile(path)
+  return fileState.kind === 'absent' ? undefined : fileState.text
 }
 
 interface RollbackResult {
@@ -57,16 +57,16 @@ async function restorePrevious(
   previousFiles: readonly PreviousFile[],
   timer: SystemdTimer | undefined,
 ): Promise<RollbackResult> {
-  const isNew = previousFiles.every(({ text }) => text === undefined)
+  const isFirstInstall = previousFiles.every(({ text }) => text === undefined)
   // `disable` needs the unit file to remove its links, if there are any.
-  if (isNew) await timer?.systemctl('disable', '--now', timer.unit).catch(() => undefined)
-  const problems = (await Promise.all(previousFiles.map(restoreFile))).flatMap(problem => problem ?? [])
-  if (problems.length > 0)
+  if (isFirstInstall) await timer?.systemctl('disable', '--now', timer.unit).catch(() => undefined)
+  const restoreErrors = (await Promise.all(previousFiles.map(restoreFile))).flatMap(restoreError => restoreError ?? [])
+  if (restoreErrors.length > 0)
     return {
-      state: `The previous files could not be put back: ${problems.join('; ')}.`,
+      state: `The previous files could not be put back: ${restoreErrors.join('; ')}.`,
       suggestions: [suggest`fix that, then:  dcosctl backup schedule`],
     }
-  if (isNew) {
+  if (isFirstInstall) {
     // Ignore a failure here, since the first error already says what is wrong.
     await timer?.systemctl('daemon-reload').catch(() => undefined)
     return { state: 'Nothing is scheduled: what was written was removed again.', suggestions: [] }
@@ -93,9 +93,9 @@ async function restoreFile({ path, text }: PreviousFile): Promise<string | undef
   }
 }
 
-function withState(cause: unknown, { state, suggestions: next }: RollbackResult): Error {
+function withState(cause: unknown, { state, suggestions: rollbackSuggestions }: RollbackResult): Error {
   const error = toUserFacingError(cause)
   if (!(error instanceof DcosctlError)) return error
-  const { code, message: what, next: suggestions } = error
-  return new DcosctlError(code, { what, state, next: [...suggestions, ...next], cause: error })
+  const { code, message: what, next: errorSuggestions } = error
+  return new DcosctlError(code, { what, state, next: [...errorSuggestions, ...rollbackSuggestions], cause: error })
 }

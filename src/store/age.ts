@@ -10,10 +10,10 @@ import { type DecryptStream, WrongIdentityError } from './open-object.ts'
  * @throws Error for an invalid recipient
  */
 export function createAgeEncrypter(recipients: readonly string[]): EncryptStream {
-  return async function* encrypt(compressed) {
+  return async function* encrypt(compressedStream) {
     const encrypter = new Encrypter()
     for (const recipient of recipients) encrypter.addRecipient(recipient)
-    yield* await encrypter.encrypt(ReadableStream.from(compressed))
+    yield* await encrypter.encrypt(ReadableStream.from(compressedStream))
   }
 }
 

@@ -64,20 +64,20 @@ export interface BackupAssessment extends BackupDateWithClockVerdict {
 /** Assesses a backup. To assess it again once the masters' versions are known, pass the result back in. */
 export function assessBackup<E extends ManifestWithIntegrityInfo>(
   evidence: E,
-  versions: RunningAndBackupDcosVersions = {},
+  dcosVersions: RunningAndBackupDcosVersions = {},
 ): E & BackupAssessment {
   const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = evidence
-  const { running = [], backupVersions = getBackupDcosVersions(manifest) } = versions
+  const { running = [], backupVersions = getBackupDcosVersions(manifest) } = dcosVersions
   const lost = lostObjects(evidence)
-  const failedNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
-  const damaged = [...new Set([...lost.map(({ object }) => object), ...failedNames])]
-  const getVerdict = (kind: RestoreKind): RestoreVerdict => {
-    const neededNames = getObjectsForRestore(manifest, kind).map(({ name }) => name)
-    const unusableNames = neededNames.filter(name => damaged.includes(name))
+  const failedObjectNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
+  const damaged = [...new Set([...lost.map(({ object }) => object), ...failedObjectNames])]
+  const getVerdict = (restoreKind: RestoreKind): RestoreVerdict => {
+    const neededObjectNames = getObjectsForRestore(manifest, restoreKind).map(({ name }) => name)
+    const unusableNames = neededObjectNames.filter(objectName => damaged.includes(objectName))
     if (unusableNames.length > 0) return { can: 'no', why: `is damaged in ${formatShortList(unusableNames)}` }
-    if (neededNames.length > 0 && signed.by === 'bad-signature')
+    if (neededObjectNames.length > 0 && signed.by === 'bad-signature')
       return { can: 'no', why: `is ${formatSignatureStatus(signed)}` }
-    return checkRestorableIfIntact(manifest, kind, running, backupVersions)
+    return checkRestorableIfIntact(manifest, restoreKind, running, backupVersions)
   }
   return {
     ...evidence,
@@ -94,7 +94,7 @@ export function assessBackup<E extends ManifestWithIntegrityInfo>(
 export const getRestoreVerdict = (
   { restores }: Pick<BackupAssessment, 'restores'>,
   kind: RestoreKind,
-): RestoreVerdict => restores.find(restore => restore.what === kind) ?? { can: 'absent' }
+): RestoreVerdict => restores.find(verdict => verdict.what === kind) ?? { can: 'absent' }
 
 /** True if the backup can restore this, or if that depends on versions that are not known. */
 export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, kind: RestoreKind): boolean =>
@@ -133,8 +133,8 @@ function findProblem(evidence: ManifestWithIntegrityInfo, losses: readonly Damag
   if (signed.by !== 'trusted')
     return { kind: 'untrusted', brief: unsigned[signed.by], why: formatSignatureStatus(signed) }
   if (dating?.misdated === 'too-late') {
-    const reason = `dated later than it was taken: a clock was wrong (the store's says ${written?.toISOString().slice(0, 16)}Z)`
-    return { kind: 'dated-in-future', brief: 'dated in the future', why: reason }
+    const misdatingReason = `dated later than it was taken: a clock was wrong (the store's says ${written?.toISOString().slice(0, 16)}Z)`
+    return { kind: 'dated-in-future', brief: 'dated in the future', why: misdatingReason }
   }
   if (!manifest.levels.stored && Object.keys(verification?.reached ?? {}).length === 0)
     return { kind: 'never-verified', brief: 'never verified', why: 'it was never read back from the store' }

@@ -13,10 +13,10 @@ export const getBackupFolder = (cluster: ClusterNameAndId, backup: string): stri
 export async function hashStoredManifestFile(
   store: Store,
   cluster: ClusterNameAndId,
-  backup: string,
+  backupName: string,
 ): Promise<string | undefined> {
-  const bytes = store.get(getBackupFolder(cluster, backup) + manifestFileName)
-  return (await ignoreMissing(bytes.then(measureStream), isObjectNotFoundError))?.sha256
+  const manifestRead = store.get(getBackupFolder(cluster, backupName) + manifestFileName)
+  return (await ignoreMissing(manifestRead.then(measureStream), isObjectNotFoundError))?.sha256
 }
 
 /**
@@ -31,8 +31,8 @@ export async function deleteBackupFolder(
   if (!/^[^/]+\/[^/]+\/$/.test(folder)) throw new Error(`${folder} is not the folder of one backup`)
   await store.delete([folder + manifestFileName])
   if (extraKeys.length > 0) await store.delete(extraKeys)
-  const objects = await Array.fromAsync(store.list(folder))
-  await store.delete(objects.map(({ key }) => key))
+  const listedObjects = await Array.fromAsync(store.list(folder))
+  await store.delete(listedObjects.map(({ key }) => key))
   for await (const { discard } of store.unfinished(folder)) await discard()
 }
 
@@ -81,9 +81,9 @@ export function describeObjectLocks(locks: readonly ObjectLockStatus[]): string 
  * Removes a backup and its verification record: the record right after the manifest, so it never
  * outlives the backup. If this is interrupted, the next prune removes the rest.
  */
-export async function deleteBackup(store: Store, cluster: ClusterNameAndId, backup: string): Promise<void> {
-  const records = (await Array.fromAsync(store.list(getVerificationRecordKey(cluster.name, backup)))).map(
+export async function deleteBackup(store: Store, cluster: ClusterNameAndId, backupName: string): Promise<void> {
+  const recordKeys = (await Array.fromAsync(store.list(getVerificationRecordKey(cluster.name, backupName)))).map(
     ({ key }) => key,
   )
-  await deleteBackupFolder(store, getBackupFolder(cluster, backup), records)
+  await deleteBackupFolder(store, getBackupFolder(cluster, backupName), recordKeys)
 }

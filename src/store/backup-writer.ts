@@ -20,7 +20,7 @@ import { createBackupSignature } from './signed.ts'
 import { isObjectNotFoundError, type Store, StoreError } from './store.ts'
 
 /** Encrypts an already compressed stream with age. */
-export type EncryptStream = (compressed: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
+export type EncryptStream = (compressedStream: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
 
 export interface BackupWriterOptions {
   readonly store: Store
@@ -41,9 +41,9 @@ export interface BackupWriter {
    * Compresses and streams an object into the backup. If `plaintext` throws, no object is stored.
    * @param content called after `plaintext` has ended; returns the facts that were decoded from it
    */
-  object(name: string, plaintext: AsyncIterable<Uint8Array>, content: () => ObjectContent): Promise<BackupObject>
+  object(objectName: string, plaintext: AsyncIterable<Uint8Array>, content: () => ObjectContent): Promise<BackupObject>
   /** Writes the manifest. When it returns, the backup is complete and final. */
-  commit(circumstances: BackupMetadata): Promise<Manifest>
+  commit(metadata: BackupMetadata): Promise<Manifest>
   /** Removes this backup's folder. Refuses if the backup was finished. */
   discard(): Promise<void>
 }
@@ -58,28 +58,28 @@ export function createBackupWriter({
 }: BackupWriterOptions): BackupWriter {
   const folder = getBackupFolder(cluster, backup)
   if (!isBackupId(backup)) throw new OperationError(`${backup} is not the id of a backup`)
-  const objects = new Map<string, BackupObject>()
+  const objectsByName = new Map<string, BackupObject>()
   let isCommitted = false
   let ourManifest: Buffer | undefined // Set as soon as we attempt to write the manifest.
-  let unusedCheck: Promise<void> | undefined
+  let noManifestCheck: Promise<void> | undefined
 
-  const readAgain = async (name: string, expected: { readonly bytes: number; readonly sha256: string }) => {
-    const { bytes, sha256 } = await measureStream(await store.get(folder + name))
+  const readAgain = async (objectName: string, expected: { readonly bytes: number; readonly sha256: string }) => {
+    const { bytes, sha256 } = await measureStream(await store.get(folder + objectName))
     if (bytes === expected.bytes && sha256 === expected.sha256) return
     const mismatchText = `${bytes} bytes with SHA-256 ${sha256}, not the ${expected.bytes} bytes with ${expected.sha256} sent`
     throw new StoreError(
       'damaged',
       store.where,
-      `${folder}${name} does not read back as it was written: ${mismatchText}`,
+      `${folder}${objectName} does not read back as it was written: ${mismatchText}`,
     )
   }
 
   return {
-    async object(name, plaintext, content) {
-      const finalName = storedObjectNameSchema.parse(`${name}.zst${encryption === 'none' ? '' : '.age'}`)
-      if (isCommitted || objects.has(finalName)) throw new OperationError(`${finalName} is in the backup already`)
-      unusedCheck ??= assertFolderHasNoManifest(store, folder)
-      await unusedCheck
+    async object(objectName, plaintext, content) {
+      const finalName = storedObjectNameSchema.parse(`${objectName}.zst${encryption === 'none' ? '' : '.age'}`)
+      if (isCommitted || objectsByName.has(finalName)) throw new OperationError(`${finalName} is in the backup already`)
+      noManifestCheck ??= assertFolderHasNoManifest(store, folder)
+      await noManifestCheck
       const { stream, soFar } = createMeasuredStream(plaintext)
       const zstdStream = compressStream(stream)
       const { bytes, sha256 } = await store.put(
@@ -90,14 +90,14 @@ export function createBackupWriter({
       const { bytes: plainBytes, sha256: plainSha256 } = soFar()
       const level = readBack ? 'stored' : 'decoded'
       const facts: BackupObject = { name: finalName, bytes, sha256, plainBytes, plainSha256, level, content: content() }
-      objects.set(finalName, facts)
+      objectsByName.set(finalName, facts)
       return facts
     },
 
-    async commit(circumstances) {
-      const sortedObjects = [...objects.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
+    async commit(metadata) {
+      const sortedObjects = [...objectsByName.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
       const sums = Buffer.from(formatChecksumsFile(sortedObjects))
-      const { dcosctl, started, finished, host, way, absent } = circumstances
+      const { dcosctl, started, finished, host, way, absent } = metadata
       const manifest: Manifest = {
         format: 'dcosctl-backup',
         version: 1,
@@ -135,9 +135,9 @@ export function createBackupWriter({
     },
   }
 
-  async function readAgainAfterPut(name: string, bytes: Buffer) {
-    const putResult = await store.put(folder + name, bytesToStream(bytes))
-    if (readBack) await readAgain(name, putResult)
+  async function readAgainAfterPut(fileName: string, bytes: Buffer) {
+    const putResult = await store.put(folder + fileName, bytesToStream(bytes))
+    if (readBack) await readAgain(fileName, putResult)
   }
 
   /**
@@ -158,8 +158,8 @@ export function createBackupWriter({
     throw failure ?? new StoreError('damaged', store.where, `${key} does not read back as it was written`)
   }
 
-  function manifestThere(key: string, length: number): Promise<Buffer | undefined> {
-    const bytes = store.get(key, { from: 0, to: length + 1 })
+  function manifestThere(manifestKey: string, length: number): Promise<Buffer | undefined> {
+    const bytes = store.get(manifestKey, { from: 0, to: length + 1 })
     return ignoreMissing(
       bytes.then(body => readStreamToBuffer(body, length + 1)),
       isObjectNotFoundError,

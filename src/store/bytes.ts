@@ -24,24 +24,24 @@ export function createMeasuredStream(source: AsyncIterable<Uint8Array>): Measure
 
 /**
  * Splits a stream into pieces of one size; the last may be smaller, an empty stream has none.
- * The receiver may keep each piece, unless `memory` returns the same buffer again.
+ * The receiver may keep each piece, unless `getBuffer` returns the same buffer again.
  */
 export async function* splitIntoChunks(
   source: AsyncIterable<Uint8Array>,
-  size: number,
-  memory: () => Buffer = () => Buffer.allocUnsafeSlow(size),
+  pieceBytes: number,
+  getBuffer: () => Buffer = () => Buffer.allocUnsafeSlow(pieceBytes),
 ): AsyncGenerator<Buffer, undefined> {
-  let piece = memory()
+  let piece = getBuffer()
   let filledBytes = 0
-  for await (const chunk of source) {
-    for (let offset = 0; offset < chunk.byteLength; ) {
-      const slice = chunk.subarray(offset, offset + size - filledBytes)
+  for await (const inputChunk of source) {
+    for (let offset = 0; offset < inputChunk.byteLength; ) {
+      const slice = inputChunk.subarray(offset, offset + pieceBytes - filledBytes)
       piece.set(slice, filledBytes)
       filledBytes += slice.byteLength
       offset += slice.byteLength
-      if (filledBytes < size) continue
+      if (filledBytes < pieceBytes) continue
       yield piece
-      piece = memory()
+      piece = getBuffer()
       filledBytes = 0
     }
   }
@@ -73,11 +73,11 @@ export async function measureStream(source: AsyncIterable<Uint8Array>): Promise<
 /** Reads a small stream. @throws RangeError beyond `maxBytes` bytes, to protect our memory */
 export async function readStreamToBuffer(source: AsyncIterable<unknown>, maxBytes: number): Promise<Buffer> {
   const chunks: Uint8Array[] = []
-  let bytes = 0
+  let byteCount = 0
   for await (const chunk of source) {
     if (!(chunk instanceof Uint8Array)) throw new TypeError('a stream of bytes gave something else')
-    bytes += chunk.byteLength
-    if (bytes > maxBytes) throw new RangeError(`longer than the ${maxBytes} bytes expected at most`)
+    byteCount += chunk.byteLength
+    if (byteCount > maxBytes) throw new RangeError(`longer than the ${maxBytes} bytes expected at most`)
     chunks.push(chunk)
   }
   return Buffer.concat(chunks)

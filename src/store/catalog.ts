@@ -65,7 +65,7 @@ type Leftover = Pick<BackupFolder, 'backup' | 'lastWrite' | 'bytes'>
 export interface BackupCatalog {
   readonly leftovers: readonly Leftover[]
   /** Returns a backup by name, or undefined if the store has no manifest for it. */
-  get(backup: string): Promise<CatalogEntry | undefined>
+  get(backupName: string): Promise<CatalogEntry | undefined>
   /** Yields this cluster's backups, newest first. Each backup is read only when it is reached. */
   newestFirst(): AsyncGenerator<CatalogEntryOfThisCluster>
   all(): Promise<BackupListing>
@@ -100,42 +100,42 @@ export async function openCatalog(
   const leftovers = folders
     .filter(folder => !isFinishedBackupFolder(folder))
     .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
-  const witnesses = pairMisdatedBackupsWithReferences(finishedFolders, now)
+  const referenceByBackup = pairMisdatedBackupsWithReferences(finishedFolders, now)
   const futureIds = findFutureDatedBackups(finishedFolders, now)
   const fitting = smallestFirst(finishedFolders)
   const readCache = new Map<string, Promise<Read>>()
 
   function read(folder: FinishedBackupFolder): Promise<Read> {
     const tooLarge = { kind: 'damaged', reason: 'its manifest is too large to be read beside the others' } as const
-    const reading =
+    const readPromise =
       readCache.get(folder.backup) ??
       (fitting.has(folder.backup) ? readEvidence(store, cluster, folder, signers, cache) : Promise.resolve(tooLarge))
-    readCache.set(folder.backup, reading)
-    return reading
+    readCache.set(folder.backup, readPromise)
+    return readPromise
   }
 
   async function entryOf(folder: FinishedBackupFolder): Promise<CatalogEntry> {
-    const witnessFolder = witnesses.get(folder.backup)
-    const [evidence, witness] = await Promise.all([read(folder), witnessFolder && read(witnessFolder)])
+    const referenceFolder = referenceByBackup.get(folder.backup)
+    const [evidence, referenceBackup] = await Promise.all([read(folder), referenceFolder && read(referenceFolder)])
     if (evidence.kind !== 'whole') return { ...evidence, ...dateBackupByName(folder.backup) }
-    const isCredible = witness?.kind === 'whole' && witness.signed.by === 'trusted'
+    const isCredible = referenceBackup?.kind === 'whole' && referenceBackup.signed.by === 'trusted'
     return assessBackup({
       ...evidence,
-      dating: determineBackupDate(evidence, isCredible ? witness : undefined, futureIds.has(evidence.backup)),
+      dating: determineBackupDate(evidence, isCredible ? referenceBackup : undefined, futureIds.has(evidence.backup)),
     })
   }
 
   return {
     leftovers,
 
-    async get(backup) {
-      const folder = finishedFolders.find(candidate => candidate.backup === backup)
+    async get(backupName) {
+      const folder = finishedFolders.find(finishedFolder => finishedFolder.backup === backupName)
       return folder && entryOf(folder)
     },
 
     async *newestFirst() {
       const unread = finishedFolders
-        .map(folder => ({ folder, ...getLatestPossibleBackupDate(folder, witnesses.get(folder.backup)) }))
+        .map(folder => ({ folder, ...getLatestPossibleBackupDate(folder, referenceByBackup.get(folder.backup)) }))
         .sort(compareBackupsOldestFirst)
       const pendingEntries: CatalogEntry[] = []
       while (unread.length + pendingEntries.length > 0) {
@@ -179,11 +179,11 @@ export async function findNewestCatalogEntry(
 
 /** Selects the manifests that fit into memory, smallest first, so that huge ones can't crowd out the real ones. */
 function smallestFirst(folders: readonly BackupFolder[]): ReadonlySet<string> {
-  const bytesOf = ({ sizes }: BackupFolder) => sizes.get(manifestFileName) ?? 0
+  const getManifestSize = ({ sizes }: BackupFolder) => sizes.get(manifestFileName) ?? 0
   const idsInBudget = new Set<string>()
   let bytesLeft = maxManifestBytesInAll
-  for (const folder of folders.toSorted((a, b) => bytesOf(a) - bytesOf(b))) {
-    bytesLeft -= bytesOf(folder)
+  for (const folder of folders.toSorted((a, b) => getManifestSize(a) - getManifestSize(b))) {
+    bytesLeft -= getManifestSize(folder)
     if (bytesLeft < 0) break
     idsInBudget.add(folder.backup)
   }
@@ -217,8 +217,8 @@ async function readEvidence(
     ])
     if (signed.by === 'trusted') cache.signatures.set(backup, signed)
     const verification = verified?.signed.by === 'trusted' ? verified : undefined
-    const listing = { backup, written, sizes, hasArchivedObjects }
-    return { kind: 'whole', ...listing, manifest, signed, verified, verification, restoredAt }
+    const listingFields = { backup, written, sizes, hasArchivedObjects }
+    return { kind: 'whole', ...listingFields, manifest, signed, verified, verification, restoredAt }
   } catch (error) {
     if (isObjectArchivedError(error)) return { kind: 'archived' }
     throw error

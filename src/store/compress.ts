@@ -25,8 +25,8 @@ const params = {
 
 /** Compresses a stream. Every frame has a checksum of its content. */
 export function compressStream(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  const stage = createZstdCompress({ chunkSize: compressionChunkBytes, params })
-  return through(stage, () => feed(source, stage))
+  const compressor = createZstdCompress({ chunkSize: compressionChunkBytes, params })
+  return through(compressor, () => feed(source, compressor))
 }
 
 /**
@@ -39,20 +39,20 @@ export function decompressStream(source: AsyncIterable<Uint8Array>): AsyncIterab
 }
 
 /** Yields the stage's output, and propagates backpressure and errors from either end. */
-async function* through(stage: Transform, begin: () => Promise<void>): AsyncGenerator<Uint8Array> {
-  const flow = begin()
-  let failure: { readonly of: unknown } | undefined
-  flow.catch((of: unknown) => {
-    failure = { of }
-    stage.destroy()
+async function* through(transform: Transform, startFeeding: () => Promise<void>): AsyncGenerator<Uint8Array> {
+  const feedPromise = startFeeding()
+  let feedFailure: { readonly of: unknown } | undefined
+  feedPromise.catch((of: unknown) => {
+    feedFailure = { of }
+    transform.destroy()
   })
   try {
-    for await (const chunk of stage) yield chunk
-    await flow
+    for await (const chunk of transform) yield chunk
+    await feedPromise
   } catch (error) {
-    throw failure === undefined ? error : failure.of
+    throw feedFailure === undefined ? error : feedFailure.of
   } finally {
-    stage.destroy()
+    transform.destroy()
   }
 }
 
@@ -60,28 +60,28 @@ async function* through(stage: Transform, begin: () => Promise<void>): AsyncGene
  * Feeds the compressor in fixed-size chunks. It alternates between two buffers, because new ones would keep the garbage
  * collector busy.
  */
-async function feed(source: AsyncIterable<Uint8Array>, sink: Transform): Promise<void> {
+async function feed(source: AsyncIterable<Uint8Array>, compressor: Transform): Promise<void> {
   let [next, other] = [Buffer.allocUnsafeSlow(compressionChunkBytes), Buffer.allocUnsafeSlow(compressionChunkBytes)]
   const swapBuffers = () => {
     ;[next, other] = [other, next]
     return other
   }
   let pendingWrite = Promise.resolve(true)
-  for await (const piece of splitIntoChunks(whileOpen(source, sink), compressionChunkBytes, swapBuffers)) {
+  for await (const piece of splitIntoChunks(whileOpen(source, compressor), compressionChunkBytes, swapBuffers)) {
     if (!(await pendingWrite)) throw endedBefore()
-    pendingWrite = writeAndWait(sink, piece)
+    pendingWrite = writeAndWait(compressor, piece)
   }
   if (!(await pendingWrite)) throw endedBefore()
-  sink.end()
+  compressor.end()
 }
 
 /**
  * Passes chunks on until the compressor is destroyed, so that the source stops at the next chunk instead of filling a
  * whole buffer first.
  */
-async function* whileOpen(source: AsyncIterable<Uint8Array>, stage: Transform): AsyncGenerator<Uint8Array> {
+async function* whileOpen(source: AsyncIterable<Uint8Array>, compressor: Transform): AsyncGenerator<Uint8Array> {
   for await (const chunk of source) {
-    if (stage.destroyed) throw endedBefore()
+    if (compressor.destroyed) throw endedBefore()
     yield chunk
   }
 }

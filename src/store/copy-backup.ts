@@ -37,14 +37,14 @@ export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptio
   if (signatureCheck.by !== 'trusted')
     throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signatureCheck)}`)
 
-  const write = async (name: string, body: AsyncIterable<Uint8Array>) => {
+  const writeAndVerify = async (name: string, body: AsyncIterable<Uint8Array>) => {
     const sent = await to.put(folder + name, body)
     if ((await measureStream(await to.get(folder + name))).sha256 !== sent.sha256) throw notReadBack(to, folder + name)
   }
-  for (const object of manifest.objects)
-    await write(object.name, readVerifiedObject(from, folder + object.name, object))
-  await write(checksumsFileName, bytesToStream(Buffer.from(formatChecksumsFile(manifest.objects))))
-  await write(signatureFileName, bytesToStream(signature))
+  for (const backupObject of manifest.objects)
+    await writeAndVerify(backupObject.name, readVerifiedObject(from, folder + backupObject.name, backupObject))
+  await writeAndVerify(checksumsFileName, bytesToStream(Buffer.from(formatChecksumsFile(manifest.objects))))
+  await writeAndVerify(signatureFileName, bytesToStream(signature))
   await to.createExclusive(folder + manifestFileName, serializeManifest(manifest))
   if (!(await hasManifest(to, cluster, manifest))) throw notReadBack(to, folder + manifestFileName)
 }

@@ -11,37 +11,37 @@ import { StoreError } from './store.ts'
  * @param isReadingObject if true, a path that does not exist means a missing object, not a missing store
  */
 export function directoryStoreError(
-  location: string,
+  storePath: string,
   message: string,
   error: unknown,
   isReadingObject = false,
 ): StoreError {
   if (error instanceof StoreError) return error
   const cause = error
-  const quotedPath = shellQuoteIfNeeded(location)
+  const quotedPath = shellQuoteIfNeeded(storePath)
   if (hasErrorCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG')) {
     const remedy = suggest`make room there, then start again; what is there:  dcosctl backup list`
-    return new StoreError('no-space', location, `${message}: no room left`, { remedy, cause })
+    return new StoreError('no-space', storePath, `${message}: no room left`, { remedy, cause })
   }
   if (hasErrorCode(error, 'EACCES', 'EPERM', 'EROFS')) {
     const remedy = `see that this user may write there: ls -ld ${quotedPath}; findmnt -T ${quotedPath}`
-    return new StoreError('denied', location, `${message}: not allowed (${codeOf(error)})`, { remedy, cause })
+    return new StoreError('denied', storePath, `${message}: not allowed (${codeOf(error)})`, { remedy, cause })
   }
   if (isReadingObject && hasErrorCode(error, 'ENOENT', 'ENOTDIR', 'EISDIR', 'ELOOP')) {
-    return new StoreError('not-found', location, `${message}: there is no such file`, { cause })
+    return new StoreError('not-found', storePath, `${message}: there is no such file`, { cause })
   }
   if (hasErrorCode(error, 'ENOENT')) {
     const remedy = `if it is a mount, mount it; else: mkdir -m 700 ${quotedPath}`
-    return new StoreError('no-such-place', location, `${message}: there is no such directory`, { remedy, cause })
+    return new StoreError('no-such-place', storePath, `${message}: there is no such directory`, { remedy, cause })
   }
   if (hasErrorCode(error, 'EISDIR', 'ENOTDIR', 'EEXIST')) {
-    return new StoreError('bad-key', location, `${message}: a file or folder is in the way of it`, { cause })
+    return new StoreError('bad-key', storePath, `${message}: a file or folder is in the way of it`, { cause })
   }
   if (hasErrorCode(error, 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK')) {
     const remedy = 'keep backups on a file system with hard links (ext4, XFS, NFS)'
-    return new StoreError('unsupported', location, `${message}: this file system can't do that`, { remedy, cause })
+    return new StoreError('unsupported', storePath, `${message}: this file system can't do that`, { remedy, cause })
   }
-  return new StoreError('other', location, `${message}: ${error instanceof Error ? error.message : String(error)}`, {
+  return new StoreError('other', storePath, `${message}: ${error instanceof Error ? error.message : String(error)}`, {
     cause,
   })
 }

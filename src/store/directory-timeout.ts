@@ -28,9 +28,9 @@ export type HungMountGuard = <T>(call: () => Promise<T>) => Promise<T>
 const guards = new Map<string, HungMountGuard>()
 
 /** Returns the guard for a path. Guards are shared, because a backup opens its store several times. */
-export function getHungMountGuard(location: string): HungMountGuard {
-  const guard = guards.get(location) ?? createHungMountGuard(location)
-  guards.set(location, guard)
+export function getHungMountGuard(storePath: string): HungMountGuard {
+  const guard = guards.get(storePath) ?? createHungMountGuard(storePath)
+  guards.set(storePath, guard)
   return guard
 }
 
@@ -38,25 +38,25 @@ export function getHungMountGuard(location: string): HungMountGuard {
  * Creates a guard that fails all calls once none has returned for too long, until one does return. Calls must not be
  * nested.
  */
-export function createHungMountGuard(location: string, everyMs = tickMs): HungMountGuard {
-  const queue: (() => void)[] = []
-  const pendingCalls = new Set<() => void>()
+export function createHungMountGuard(storePath: string, tickIntervalMs = tickMs): HungMountGuard {
+  const queuedStarts: (() => void)[] = []
+  const giveUpCallbacks = new Set<() => void>()
   let runningCount = 0
   let silentTicks = 0
-  let timer: NodeJS.Timeout | undefined
+  let tickTimer: NodeJS.Timeout | undefined
 
-  const timeoutError = () =>
-    new StoreError('unreachable', location, `the file system has not answered for ${maxSilentTicks} s`, {
+  const createTimeoutError = () =>
+    new StoreError('unreachable', storePath, `the file system has not answered for ${maxSilentTicks} s`, {
       remedy: suggest`see what is mounted there, and repair its server or disk:  findmnt`,
     })
-  const tick = () => {
+  const onTick = () => {
     if (runningCount === 0) {
-      clearInterval(timer)
-      timer = undefined
+      clearInterval(tickTimer)
+      tickTimer = undefined
     } else if (++silentTicks === maxSilentTicks) {
-      queue.length = 0
-      for (const giveUp of pendingCalls) giveUp()
-      pendingCalls.clear()
+      queuedStarts.length = 0
+      for (const giveUp of giveUpCallbacks) giveUp()
+      giveUpCallbacks.clear()
     }
   }
 
@@ -64,26 +64,26 @@ export function createHungMountGuard(location: string, everyMs = tickMs): HungMo
     new Promise<T>((resolve, reject) => {
       const giveUp = () => {
         abandoned.push(call)
-        reject(timeoutError())
+        reject(createTimeoutError())
       }
       if (silentTicks >= maxSilentTicks) return giveUp()
-      const start = async () => {
+      const startCall = async () => {
         runningCount += 1
-        timer ??= setInterval(tick, everyMs).unref()
+        tickTimer ??= setInterval(onTick, tickIntervalMs).unref()
         try {
           const result = await trackPendingStoreCall('file', call)
-          if (!pendingCalls.has(giveUp)) abandoned.push(result)
+          if (!giveUpCallbacks.has(giveUp)) abandoned.push(result)
           resolve(result)
         } catch (error) {
           reject(error)
         }
-        pendingCalls.delete(giveUp)
+        giveUpCallbacks.delete(giveUp)
         runningCount -= 1
         silentTicks = 0
-        queue.shift()?.()
+        queuedStarts.shift()?.()
       }
-      pendingCalls.add(giveUp)
-      if (runningCount < maxConcurrentCalls) void start()
-      else queue.push(start)
+      giveUpCallbacks.add(giveUp)
+      if (runningCount < maxConcurrentCalls) void startCall()
+      else queuedStarts.push(startCall)
     })
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { ignoreMissing } from '../base/errors.ts'
 import type { ListedObject } from './store.ts'
 
-type ErrorWrapper = <T>(message: string, work: () => Promise<T>) => Promise<T>
+type ErrorWrapper = <T>(failureMessage: string, work: () => Promise<T>) => Promise<T>
 
 /** Yields all files whose key begins with `prefix`, including unfinished ones. Ignores symbolic links. */
 export async function* walkStoreDirectory(
@@ -29,8 +29,8 @@ async function* below(
       if (`${key}/`.startsWith(prefix) || prefix.startsWith(`${key}/`))
         yield* below(root, `${key}/`, prefix, withStoreErrors)
     } else if (key.startsWith(prefix)) {
-      const facts = await withStoreErrors(`can't list ${key}`, () => factsOf(join(root, key)))
-      if (facts !== undefined) yield { key, ...facts }
+      const fileInfo = await withStoreErrors(`can't list ${key}`, () => factsOf(join(root, key)))
+      if (fileInfo !== undefined) yield { key, ...fileInfo }
     }
   }
 }
@@ -58,6 +58,6 @@ function sortKey({ name, isFolder }: Entry): Buffer {
 
 /** Returns a file's size and modification time, or undefined if somebody else has removed it in the meantime. */
 async function factsOf(path: string): Promise<{ bytes: number; modifiedAt: Date } | undefined> {
-  const facts = await ignoreMissing(lstat(path))
-  return facts === undefined ? undefined : { bytes: facts.size, modifiedAt: facts.mtime }
+  const fileStats = await ignoreMissing(lstat(path))
+  return fileStats === undefined ? undefined : { bytes: fileStats.size, modifiedAt: fileStats.mtime }
 }

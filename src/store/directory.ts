@@ -24,57 +24,57 @@ import {
 /** Creates a store in `root`, which must exist: an unmounted share must not look like an empty store. */
 export function createDirectoryStore(
   root: string,
-  mounts: () => Promise<FstabAndActualMountPoints> = readLocalMounts,
-  guard: HungMountGuard = getHungMountGuard(resolve(root)),
+  readMounts: () => Promise<FstabAndActualMountPoints> = readLocalMounts,
+  hungMountGuard: HungMountGuard = getHungMountGuard(resolve(root)),
 ): Store {
   const where = resolve(root)
-  const mustExist = async () => {
+  const assertRootExists = async () => {
     if (!(await stat(where)).isDirectory()) throw new StoreError('no-such-place', where, 'is not a directory')
-    const missing = findMissingMount(where, await mounts())
+    const missing = findMissingMount(where, await readMounts())
     if (missing === undefined) return
     const remedy = `mount ${missing}`
     throw new StoreError('no-such-place', where, `/etc/fstab has a mount at ${missing}, and it is missing`, { remedy })
   }
-  const pathOf = (key: string) => {
+  const keyToPath = (key: string) => {
     assertValidStoreKey(where, key)
     return join(where, key)
   }
   const withStoreErrors = async <T>(message: string, work: () => Promise<T>, isReadingObject = false): Promise<T> => {
     try {
-      return await guard(work)
+      return await hungMountGuard(work)
     } catch (error) {
       throw directoryStoreError(where, message, error, isReadingObject)
     }
   }
   async function* files(prefix: string) {
-    await withStoreErrors("can't list", mustExist)
+    await withStoreErrors("can't list", assertRootExists)
     yield* walkStoreDirectory(where, prefix, withStoreErrors)
   }
 
   const store: Store = {
     where,
     async put(key, body) {
-      const path = pathOf(key)
-      await withStoreErrors(`can't write ${key}`, mustExist)
-      const temp = await withStoreErrors(`can't write ${key}`, () => openUnfinished(where, path))
+      const filePath = keyToPath(key)
+      await withStoreErrors(`can't write ${key}`, assertRootExists)
+      const tempFile = await withStoreErrors(`can't write ${key}`, () => openUnfinished(where, filePath))
       try {
-        const writeResult = await write(temp.file, body, work => withStoreErrors(`can't write ${key}`, work))
+        const writeResult = await write(tempFile.file, body, work => withStoreErrors(`can't write ${key}`, work))
         await withStoreErrors(`can't finish ${key}`, async () => {
-          await rename(temp.path, path)
-          await fsyncFolder(dirname(path))
+          await rename(tempFile.path, filePath)
+          await fsyncFolder(dirname(filePath))
         })
         return writeResult
       } catch (error) {
-        await withStoreErrors(`can't write ${key}`, () => rm(temp.path, { force: true }))
+        await withStoreErrors(`can't write ${key}`, () => rm(tempFile.path, { force: true }))
         throw error
       } finally {
-        await withStoreErrors(`can't finish ${key}`, () => temp.file.close())
+        await withStoreErrors(`can't finish ${key}`, () => tempFile.file.close())
       }
     },
     async get(key, range) {
-      const path = pathOf(key)
-      const reading = <T>(work: () => Promise<T>) => withStoreErrors(`can't read ${key}`, work, true)
-      return read(await reading(() => open(path, readFlags | constants.O_NOFOLLOW)), range, reading)
+      const filePath = keyToPath(key)
+      const withReadErrors = <T>(work: () => Promise<T>) => withStoreErrors(`can't read ${key}`, work, true)
+      return read(await withReadErrors(() => open(filePath, readFlags | constants.O_NOFOLLOW)), range, withReadErrors)
     },
     async *list(prefix) {
       for await (const { key, bytes, modifiedAt } of files(prefix)) {
@@ -83,21 +83,21 @@ export function createDirectoryStore(
     },
     async delete(keys) {
       for (const key of keys) {
-        const path = pathOf(key)
-        await withStoreErrors(`can't remove ${key}`, () => remove(where, path))
+        const filePath = keyToPath(key)
+        await withStoreErrors(`can't remove ${key}`, () => remove(where, filePath))
       }
     },
     async createExclusive(key, bytes) {
-      const path = pathOf(key)
-      await withStoreErrors(`can't create ${key}`, mustExist)
-      const temp = await withStoreErrors(`can't create ${key}`, () => openUnfinished(where, path))
+      const filePath = keyToPath(key)
+      await withStoreErrors(`can't create ${key}`, assertRootExists)
+      const tempFile = await withStoreErrors(`can't create ${key}`, () => openUnfinished(where, filePath))
       try {
-        await write(temp.file, bytesToStream(bytes), work => withStoreErrors(`can't create ${key}`, work))
-        return await withStoreErrors(`can't create ${key}`, () => claimName(temp.path, path))
+        await write(tempFile.file, bytesToStream(bytes), work => withStoreErrors(`can't create ${key}`, work))
+        return await withStoreErrors(`can't create ${key}`, () => claimName(tempFile.path, filePath))
       } finally {
         await withStoreErrors(`can't create ${key}`, async () => {
-          await temp.file.close()
-          await rm(temp.path, { force: true })
+          await tempFile.file.close()
+          await rm(tempFile.path, { force: true })
         })
       }
     },
@@ -111,18 +111,18 @@ export function createDirectoryStore(
       }
     },
     async check() {
-      const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
-      const probe = randomBytes(32)
+      const probeKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
+      const probeBytes = randomBytes(32)
       try {
-        const firstResult = await store.createExclusive(key, probe)
-        const secondResult = await store.createExclusive(key, probe)
-        const readBack = await readStreamToBuffer(await store.get(key), probe.length + 1)
-        if (firstResult !== 'created' || secondResult !== 'exists' || !readBack.equals(probe)) {
+        const firstCreateResult = await store.createExclusive(probeKey, probeBytes)
+        const secondCreateResult = await store.createExclusive(probeKey, probeBytes)
+        const readBackBytes = await readStreamToBuffer(await store.get(probeKey), probeBytes.length + 1)
+        if (firstCreateResult !== 'created' || secondCreateResult !== 'exists' || !readBackBytes.equals(probeBytes)) {
           throw new StoreError('unsupported', where, 'a file written there does not read back as written')
         }
         return []
       } finally {
-        await store.delete([key])
+        await store.delete([probeKey])
       }
     },
   }
@@ -141,10 +141,10 @@ function lastPart(key: string): string {
  * Creates the temporary file for a write. Tries again if a concurrent `delete` removes the folder between mkdir and
  * open.
  */
-async function openUnfinished(root: string, path: string): Promise<{ file: FileHandle; path: string }> {
-  const tempPath = join(dirname(path), unfinishedFilePrefix + randomBytes(8).toString('hex'))
+async function openUnfinished(root: string, finalPath: string): Promise<{ file: FileHandle; path: string }> {
+  const tempPath = join(dirname(finalPath), unfinishedFilePrefix + randomBytes(8).toString('hex'))
   for (let attempt = 1; ; attempt++) {
-    await makeFolders(root, dirname(path))
+    await makeFolders(root, dirname(finalPath))
     try {
       return { file: await open(tempPath, 'wx', 0o600), path: tempPath }
     } catch (error) {
@@ -189,34 +189,34 @@ async function write(
   return soFar()
 }
 
-async function claimName(tempPath: string, path: string): Promise<'created' | 'exists'> {
+async function claimName(tempPath: string, finalPath: string): Promise<'created' | 'exists'> {
   try {
-    await link(tempPath, path) // Unlike rename, link never replaces an existing file.
+    await link(tempPath, finalPath) // Unlike rename, link never replaces an existing file.
   } catch (error) {
     if (hasErrorCode(error, 'EEXIST')) return 'exists'
     throw error
   }
-  await fsyncFolder(dirname(path))
+  await fsyncFolder(dirname(finalPath))
   return 'created'
 }
 
 async function* read(
   file: FileHandle,
   range: ByteRange | undefined,
-  reading: <T>(work: () => Promise<T>) => Promise<T>,
+  withReadErrors: <T>(work: () => Promise<T>) => Promise<T>,
 ): AsyncGenerator<Uint8Array> {
   try {
-    const end = range?.to ?? Number.POSITIVE_INFINITY
+    const endOffset = range?.to ?? Number.POSITIVE_INFINITY
     let position = range?.from ?? 0
-    while (position < end) {
-      const chunk = Buffer.allocUnsafe(Math.min(256 * 1024, end - position))
-      const { bytesRead } = await reading(() => file.read(chunk, 0, chunk.length, position))
+    while (position < endOffset) {
+      const chunk = Buffer.allocUnsafe(Math.min(256 * 1024, endOffset - position))
+      const { bytesRead } = await withReadErrors(() => file.read(chunk, 0, chunk.length, position))
       if (bytesRead === 0) return
       position += bytesRead
       yield chunk.subarray(0, bytesRead)
     }
   } finally {
-    await reading(() => file.close())
+    await withReadErrors(() => file.close())
   }
 }
 
@@ -236,20 +236,20 @@ async function remove(root: string, path: string): Promise<void> {
  * @throws ELOOP for a link that belongs to neither us nor root
  */
 async function unlinkBelow(root: string, path: string): Promise<void> {
-  const names = relative(root, dirname(path)).split('/')
-  let folder = await open(root, constants.O_RDONLY | constants.O_DIRECTORY)
+  const folderNames = relative(root, dirname(path)).split('/')
+  let folderHandle = await open(root, constants.O_RDONLY | constants.O_DIRECTORY)
   try {
-    for (const name of names.filter(segment => segment !== '')) {
-      const entryPath = `/proc/self/fd/${folder.fd}/${name}`
+    for (const folderName of folderNames.filter(segment => segment !== '')) {
+      const entryPath = `/proc/self/fd/${folderHandle.fd}/${folderName}`
       const stats = await lstat(entryPath)
       const isOurLink = stats.isSymbolicLink() && [0, process.geteuid?.()].includes(stats.uid)
-      const subfolder = await open(entryPath, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
-      await folder.close()
-      folder = subfolder
+      const subfolderHandle = await open(entryPath, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
+      await folderHandle.close()
+      folderHandle = subfolderHandle
     }
-    await unlink(`/proc/self/fd/${folder.fd}/${basename(path)}`)
-    await fsyncFolderHandle(folder)
+    await unlink(`/proc/self/fd/${folderHandle.fd}/${basename(path)}`)
+    await fsyncFolderHandle(folderHandle)
   } finally {
-    await folder.close()
+    await folderHandle.close()
   }
 }

@@ -26,48 +26,48 @@ export const isFinishedBackupFolder = (folder: BackupFolder): folder is Finished
   folder.written !== undefined
 
 /** Returns the key under which `verify` records its results. */
-export const getVerificationRecordKey = (cluster: string, backup: string): string =>
-  `${cluster}/verified/${backup}.json`
+export const getVerificationRecordKey = (clusterName: string, backupName: string): string =>
+  `${clusterName}/verified/${backupName}.json`
 
 /**
  * Returns the key of the record that a restore has read the backup. It extends the verification record's key, so that
  * every dcosctl version deletes it with its backup.
  */
-export const getRestoreRecordKey = (cluster: string, backup: string): string =>
-  `${getVerificationRecordKey(cluster, backup)}.restored`
+export const getRestoreRecordKey = (clusterName: string, backupName: string): string =>
+  `${getVerificationRecordKey(clusterName, backupName)}.restored`
 
 /** Returns the cluster's backup folders, sorted by name. @throws StoreError */
 export async function listBackupFolders(store: Store, cluster: string): Promise<readonly BackupFolder[]> {
-  const folders = new Map<
+  const foldersByBackup = new Map<
     string,
     Omit<BackupFolder, 'hasRecord' | 'restored'> & { readonly sizes: Map<string, number> }
   >()
-  const records = new Map<string, Date>()
+  const recordTimeByKey = new Map<string, Date>()
   const add = ({ key, modifiedAt, bytes, isInArchive }: ListedObject, isUnfinished = false) => {
     const [, backup = '', ...segments] = key.split('/')
-    const name = segments.join('/')
-    const knownFolder = folders.get(backup)
-    if (!isUnfinished && key.startsWith(getVerificationRecordKey(cluster, name.replace(/\.json.*/, ''))))
-      records.set(key, modifiedAt)
-    if (name === '' || !(knownFolder || isBackupId(backup))) return
+    const objectName = segments.join('/')
+    const knownFolder = foldersByBackup.get(backup)
+    if (!isUnfinished && key.startsWith(getVerificationRecordKey(cluster, objectName.replace(/\.json.*/, ''))))
+      recordTimeByKey.set(key, modifiedAt)
+    if (objectName === '' || !(knownFolder || isBackupId(backup))) return
     const sizes = knownFolder?.sizes ?? new Map<string, number>()
-    if (!isUnfinished) sizes.set(name, bytes)
-    folders.set(backup, {
+    if (!isUnfinished) sizes.set(objectName, bytes)
+    foldersByBackup.set(backup, {
       backup,
       sizes,
-      written: bytes > 0 && name === manifestFileName ? modifiedAt : knownFolder?.written,
+      written: bytes > 0 && objectName === manifestFileName ? modifiedAt : knownFolder?.written,
       lastWrite: knownFolder && knownFolder.lastWrite > modifiedAt ? knownFolder.lastWrite : modifiedAt,
       bytes: bytes + (knownFolder?.bytes ?? 0),
       hasArchivedObjects: knownFolder?.hasArchivedObjects || isInArchive === true,
     })
   }
-  for await (const object of store.list(`${cluster}/`)) add(object)
+  for await (const listedObject of store.list(`${cluster}/`)) add(listedObject)
   for await (const { key, since } of store.unfinished(`${cluster}/`)) add({ key, modifiedAt: since, bytes: 0 }, true)
-  return [...folders.values()]
+  return [...foldersByBackup.values()]
     .map(folder => ({
       ...folder,
-      hasRecord: records.has(getVerificationRecordKey(cluster, folder.backup)),
-      restored: records.get(getRestoreRecordKey(cluster, folder.backup)),
+      hasRecord: recordTimeByKey.has(getVerificationRecordKey(cluster, folder.backup)),
+      restored: recordTimeByKey.get(getRestoreRecordKey(cluster, folder.backup)),
     }))
     .sort((a, b) => (a.backup < b.backup ? -1 : 1))
 }

@@ -33,7 +33,7 @@ function kindOf({ what, why }: ComponentAbsentFromBackup): OmissionKind {
 type WithAbsent = Pick<Manifest, 'absent'>
 
 const omitted = ({ absent }: WithAbsent, ...kinds: readonly OmissionKind[]): readonly ComponentAbsentFromBackup[] =>
-  absent.filter(entry => kinds.includes(kindOf(entry)))
+  absent.filter(component => kinds.includes(kindOf(component)))
 
 /** Returns the objects that should have been copied but were not. */
 export const getComponentsThatFailedToCopy = (manifest: WithAbsent): readonly ComponentAbsentFromBackup[] =>

@@ -92,8 +92,8 @@ export class ManifestError extends OperationError {
   override readonly name = 'ManifestError'
 }
 
-export const parseBackupIdTime = (backup: string): Date =>
-  new Date(backup.replace(/^(.{10})T(\d\d)(\d\d)(\d\d)Z.*$/, '$1T$2:$3:$4Z'))
+export const parseBackupIdTime = (backupId: string): Date =>
+  new Date(backupId.replace(/^(.{10})T(\d\d)(\d\d)(\d\d)Z.*$/, '$1T$2:$3:$4Z'))
 
 export function isBackupId(name: string): boolean {
   return backupIdSchema.safeParse(name).success
@@ -104,17 +104,17 @@ export function isBackupId(name: string): boolean {
  * sha256sum`.
  * @throws ZodError for an invalid manifest, RangeError for one that is too large to be read again
  */
-export function serializeManifest(value: Manifest): Buffer {
-  const encoded = z.encode(manifestSchema, value)
+export function serializeManifest(manifest: Manifest): Buffer {
+  const encoded = z.encode(manifestSchema, manifest)
   manifestSchema.parse(encoded) // `encode` misses faults within arrays that have a minimum (zod 4.6).
-  const text = JSON.stringify(sorted(encoded), undefined, 2)
-  const hashedBytes = Buffer.from(`${text.slice(0, -'\n}'.length)},\n`)
+  const jsonText = JSON.stringify(sorted(encoded), undefined, 2)
+  const hashedBytes = Buffer.from(`${jsonText.slice(0, -'\n}'.length)},\n`)
   if (hashedBytes.length > maxManifestBytes - 100)
     throw new RangeError(`a manifest of ${hashedBytes.length} bytes is too large`)
   return Buffer.concat([hashedBytes, Buffer.from(lastLines(sha256Hex(hashedBytes)))])
 }
 
-export const manifestDigest = (value: Manifest): string => sha256Hex(serializeManifest(value))
+export const manifestDigest = (manifest: Manifest): string => sha256Hex(serializeManifest(manifest))
 
 /**
  * Parses a manifest and checks its own digest.
@@ -127,11 +127,11 @@ export function parseManifest(bytes: Uint8Array): Manifest {
   if (bytes.byteLength < expectedTail.length || !actualTail.equals(Buffer.from(expectedTail))) {
     throw new ManifestError('its bytes do not have the digest that its last line says: it is damaged or was cut off')
   }
-  const text = `${new TextDecoder('utf-8', { fatal: true }).decode(hashedBytes).trimEnd().slice(0, -1)}}`
-  const result = manifestSchema.safeParse(JSON.parse(text))
-  if (result.success) return result.data
+  const jsonText = `${new TextDecoder('utf-8', { fatal: true }).decode(hashedBytes).trimEnd().slice(0, -1)}}`
+  const parseResult = manifestSchema.safeParse(JSON.parse(jsonText))
+  if (parseResult.success) return parseResult.data
   throw new ManifestError(
-    `it is whole, but not a manifest of version 1: ${withoutLineBreaks(z.prettifyError(result.error))}`,
+    `it is whole, but not a manifest of version 1: ${withoutLineBreaks(z.prettifyError(parseResult.error))}`,
   )
 }
 
@@ -140,9 +140,9 @@ function lastLines(digest: string): string {
 }
 
 /** Sorts keys alphabetically, except at the top, where the order of the schema reads best. */
-const sorted = (value: z.input<typeof manifestSchema>) => ({
-  ...value,
-  objects: value.objects.map(object => ({ ...object, content: sortJsonKeys(object.content) })),
+const sorted = (manifest: z.input<typeof manifestSchema>) => ({
+  ...manifest,
+  objects: manifest.objects.map(backupObject => ({ ...backupObject, content: sortJsonKeys(backupObject.content) })),
 })
 
 /** Formats the objects' digests for `sha256sum -c`. */

@@ -34,7 +34,7 @@ export function mergeVerificationResult(
     version: 1,
     backup,
     clusterId,
-    reached: Object.fromEntries(levelTimes.filter(([, time]) => time !== undefined)),
+    reached: Object.fromEntries(levelTimes.filter(([, verifiedAt]) => verifiedAt !== undefined)),
     failed: failed ? { at, level: failed.level, why: failed.why.slice(0, maxReasonChars) } : stillFailed,
   }
 }
@@ -45,26 +45,26 @@ const maxReasonChars = 2000
 /**
  * Encodes the damaged objects' names in the failure text, because released versions reject a record with a new field.
  */
-export const formatVerificationFindings = (findings: readonly DamagedObject[]): string =>
-  findings.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ')
+export const formatVerificationFindings = (damagedObjects: readonly DamagedObject[]): string =>
+  damagedObjects.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ')
 
 /**
  * Returns the manifest's objects that a failure text names. Returns all of them if the text was cut or names nothing
  * known.
  */
-export function parseFailedObjectNames(reason: string, { objects }: Manifest): readonly string[] {
+export function parseFailedObjectNames(failureText: string, { objects }: Manifest): readonly string[] {
   const allNames = objects.map(({ name }) => name)
-  const isNamed = (name: string) => `; ${reason}`.includes(`; ${name}: `)
+  const isNamed = (name: string) => `; ${failureText}`.includes(`; ${name}: `)
   const failedNames = allNames.filter(isNamed)
-  const isUnderstood = failedNames.length > 0 || isNamed(checksumsFileName) || reason.includes(': surplus: ')
-  return isUnderstood && reason.length < maxReasonChars ? failedNames : allNames
+  const isUnderstood = failedNames.length > 0 || isNamed(checksumsFileName) || failureText.includes(': surplus: ')
+  return isUnderstood && failureText.length < maxReasonChars ? failedNames : allNames
 }
 
 /** The highest level reached, and when. */
 export function getHighestVerifiedLevel({
   reached,
 }: VerificationRecord): { readonly level: VerificationLevel; readonly at: string } | undefined {
-  const level = verificationLevels.findLast(candidate => reached[candidate] !== undefined)
+  const level = verificationLevels.findLast(candidateLevel => reached[candidateLevel] !== undefined)
   const verifiedAt = level && reached[level]
   return level && verifiedAt ? { level, at: verifiedAt } : undefined
 }

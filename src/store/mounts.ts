@@ -23,21 +23,21 @@ export async function readLocalMounts(): Promise<FstabAndActualMountPoints> {
 
 /** Extracts the mount points from fstab(5) and from proc_pid_mountinfo(5), where they are the fifth field. */
 export function parseMounts(fstab: string, mountinfo: string): FstabAndActualMountPoints {
-  const field = (text: string, index: number) =>
-    text
+  const extractMountPoints = (tableText: string, columnIndex: number) =>
+    tableText
       .split('\n')
       .filter(line => !/^\s*(#|$)/.test(line))
-      .flatMap(line => line.trim().split(/\s+/)[index] ?? [])
+      .flatMap(line => line.trim().split(/\s+/)[columnIndex] ?? [])
       .map(unescaped)
       .filter(mountPoint => mountPoint.startsWith('/'))
-  return { wanted: field(fstab, 1), present: field(mountinfo, 4) }
+  return { wanted: extractMountPoints(fstab, 1), present: extractMountPoints(mountinfo, 4) }
 }
 
 /** The mount point at or above this path that should be mounted but is not; undefined if none. */
 export function findMissingMount(path: string, { wanted, present }: FstabAndActualMountPoints): string | undefined {
-  const isAbove = (mount: string) => mount === '/' || path === mount || path.startsWith(`${mount}/`)
-  const findDeepest = (places: readonly string[]) =>
-    places.filter(isAbove).reduce((deepest, mount) => (mount.length > deepest.length ? mount : deepest), '/')
+  const containsPath = (mount: string) => mount === '/' || path === mount || path.startsWith(`${mount}/`)
+  const findDeepest = (mountPoints: readonly string[]) =>
+    mountPoints.filter(containsPath).reduce((deepest, mount) => (mount.length > deepest.length ? mount : deepest), '/')
   const expectedMount = findDeepest(wanted.map(mount => mount.replace(/(?<=.)\/+$/, '')))
   return expectedMount.length > findDeepest(present).length ? expectedMount : undefined
 }

@@ -32,13 +32,13 @@ export async function findNewestGoodBackup(
   isSuitable: (backup: AssessedBackup) => boolean = () => true,
 ): Promise<NewestGoodBackupResult> {
   const passedOver: SkippedBackup[] = []
-  let lookedAt = 0
+  let checkedCount = 0
   for await (const entry of catalog.newestFirst()) {
     const problem = getReasonBackupIsNotGood(entry)
     if (entry.kind === 'whole' && !problem && isSuitable(entry)) return { newest: entry, passedOver }
     if (problem)
       passedOver.push({ backup: entry.backup, ...problem, ...(entry.kind === 'whole' && { assessed: entry }) })
-    if (++lookedAt >= maxLookedAt) break
+    if (++checkedCount >= maxLookedAt) break
   }
   return { newest: undefined, passedOver }
 }
@@ -57,16 +57,16 @@ export async function findEarlierBackupsForShrinkCheck(
   catalog: BackupCatalog,
   newerBackup: AssessedBackup,
 ): Promise<readonly AssessedBackup[]> {
-  const neededFigures = new Set(getBackupZnodeAndAppCounts(newerBackup.manifest).keys())
+  const neededCountNames = new Set(getBackupZnodeAndAppCounts(newerBackup.manifest).keys())
   const earlierBackups: AssessedBackup[] = []
-  let lookedAt = 0
+  let checkedCount = 0
   for await (const entry of catalog.newestFirst()) {
     if (compareBackupsOldestFirst(entry, newerBackup) >= 0) continue
     if (entry.kind === 'whole' && (!entry.problem || entry.problem.kind === newerBackup.problem?.kind)) {
       earlierBackups.push(entry)
-      for (const figure of getBackupZnodeAndAppCounts(entry.manifest).keys()) neededFigures.delete(figure)
+      for (const countName of getBackupZnodeAndAppCounts(entry.manifest).keys()) neededCountNames.delete(countName)
     }
-    if ((earlierBackups.length > 0 && neededFigures.size === 0) || ++lookedAt >= maxLookedAt) break
+    if ((earlierBackups.length > 0 && neededCountNames.size === 0) || ++checkedCount >= maxLookedAt) break
   }
   return earlierBackups
 }

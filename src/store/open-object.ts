@@ -36,25 +36,25 @@ export async function* readBackupObject(
 ): AsyncGenerator<Uint8Array> {
   const key = `${cluster}/${backup}/${object.name}`
   const remedy = suggest`see the other backups:  dcosctl backup list`
-  const damageError = (problem: string) => new StoreError('damaged', store.where, `${key} ${problem}`, { remedy })
+  const createDamageError = (problem: string) => new StoreError('damaged', store.where, `${key} ${problem}`, { remedy })
   const encrypted = object.name.endsWith('.age')
-  if (encrypted && decrypt === undefined) throw damageError('is encrypted, and no identity was given')
+  if (encrypted && decrypt === undefined) throw createDamageError('is encrypted, and no identity was given')
   const stored = createMeasuredStream(await store.get(key))
-  const plaintext = createMeasuredStream(
+  const measuredPlain = createMeasuredStream(
     limitStreamSize(decompressStream(encrypted && decrypt ? decrypt(stored.stream) : stored.stream), object.plainBytes),
   )
   try {
-    yield* plaintext.stream
+    yield* measuredPlain.stream
   } catch (error) {
     if (error instanceof WrongIdentityError) error.backup = backup
     if (error instanceof StoreError || error instanceof WrongIdentityError) throw error
-    throw damageError(`is damaged: ${errorMessage(error)}`)
+    throw createDamageError(`is damaged: ${errorMessage(error)}`)
   }
-  const { sha256: plainSha256 } = plaintext.soFar()
+  const { sha256: plainSha256 } = measuredPlain.soFar()
   if (plainSha256 !== object.plainSha256)
-    throw damageError(`has plain bytes with SHA-256 ${plainSha256}, not ${object.plainSha256}`)
+    throw createDamageError(`has plain bytes with SHA-256 ${plainSha256}, not ${object.plainSha256}`)
   // Decompression may finish before the last stored bytes, which the digest also covers.
   for await (const _ of stored.stream);
   const { sha256 } = stored.soFar()
-  if (sha256 !== object.sha256) throw damageError(`has SHA-256 ${sha256}, not ${object.sha256}`)
+  if (sha256 !== object.sha256) throw createDamageError(`has SHA-256 ${sha256}, not ${object.sha256}`)
 }

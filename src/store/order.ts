@@ -32,7 +32,7 @@ interface Received {
 type Readable = Received & { readonly manifest: Manifest }
 
 const nameMs = ({ backup }: Received): number => parseBackupIdTime(backup).getTime()
-const isAfter = (ms: number, time: Date): boolean => ms > time.getTime() + maxClockSkewMs
+const isAfter = (timestampMs: number, time: Date): boolean => timestampMs > time.getTime() + maxClockSkewMs
 export const isAheadOfStoreClock = (entry: Received): boolean => isAfter(nameMs(entry), entry.written)
 
 /**
@@ -46,17 +46,17 @@ export function pairMisdatedBackupsWithReferences<T extends Received>(
   const witnesses = new Map<string, T>()
   // A backup may be dated too late if one with an earlier name arrived after it, whatever the store's clock says. If
   // only this host doubts the name, compare it with the last earlier backup on which the clocks agree.
-  let lastPlausible: T | undefined
-  const arrivedLater: T[] = []
+  let lastPlausibleBackup: T | undefined
+  const laterArrivals: T[] = []
   for (const entry of sortedBackups) {
     const isArrivalCredible = !isAfter(entry.written.getTime(), now)
     if (isArrivalCredible)
-      arrivedLater.length = arrivedLater.findLastIndex(({ written }) => written > entry.written) + 1
-    const isAhead = isAheadOfStoreClock(entry) || isAfter(nameMs(entry), now)
-    const witness = isAheadOfStoreClock(entry) ? arrivedLater.at(-1) : lastPlausible
-    if (isAhead && witness) witnesses.set(entry.backup, witness)
-    if (isArrivalCredible) arrivedLater.push(entry)
-    if (isArrivalCredible && !isAhead) lastPlausible = entry
+      laterArrivals.length = laterArrivals.findLastIndex(({ written }) => written > entry.written) + 1
+    const isNameAhead = isAheadOfStoreClock(entry) || isAfter(nameMs(entry), now)
+    const referenceBackup = isAheadOfStoreClock(entry) ? laterArrivals.at(-1) : lastPlausibleBackup
+    if (isNameAhead && referenceBackup) witnesses.set(entry.backup, referenceBackup)
+    if (isArrivalCredible) laterArrivals.push(entry)
+    if (isArrivalCredible && !isNameAhead) lastPlausibleBackup = entry
   }
   // A backup may be dated too early if one with a later name arrived before it.
   let latestEntry: T | undefined
@@ -81,11 +81,11 @@ const maxLeapMs = 27 * 60 * 60 * 1000
  * @param sortedBackups the backups, sorted by name
  */
 export function findFutureDatedBackups(sortedBackups: readonly Received[], now: Date): ReadonlySet<string> {
-  const aheadMs = (entry: Received) => Math.max(0, nameMs(entry) - entry.written.getTime())
+  const getLeadMs = (entry: Received) => Math.max(0, nameMs(entry) - entry.written.getTime())
   const futureIds = new Set<string>()
   let previous: Received | undefined
   for (const entry of sortedBackups) {
-    const hasLeapt = previous && entry.written >= previous.written && aheadMs(entry) - aheadMs(previous) > maxLeapMs
+    const hasLeapt = previous && entry.written >= previous.written && getLeadMs(entry) - getLeadMs(previous) > maxLeapMs
     if (hasLeapt || (isAheadOfStoreClock(entry) && isAfter(nameMs(entry), now))) futureIds.add(entry.backup)
     else previous = entry
   }
@@ -96,13 +96,13 @@ export function findFutureDatedBackups(sortedBackups: readonly Received[], now: 
  * Returns an upper bound for a backup's date without reading its manifest, so that the newest backups are found without
  * reading all.
  */
-export const getLatestPossibleBackupDate = (entry: Received, witness: Received | undefined): DatedBackup => ({
+export const getLatestPossibleBackupDate = (entry: Received, reference: Received | undefined): DatedBackup => ({
   backup: entry.backup,
-  takenAt: witness && witness.backup > entry.backup ? afterBoth(entry, witness) : parseBackupIdTime(entry.backup),
+  takenAt: reference && reference.backup > entry.backup ? afterBoth(entry, reference) : parseBackupIdTime(entry.backup),
 })
 
-const afterBoth = (entry: Received, witness: Received): Date =>
-  new Date(Math.max(entry.written.getTime(), nameMs(witness) + 1))
+const afterBoth = (entry: Received, referenceBackup: Received): Date =>
+  new Date(Math.max(entry.written.getTime(), nameMs(referenceBackup) + 1))
 
 /**
  * Decides when a backup was really taken.
@@ -119,9 +119,9 @@ export function determineBackupDate(
     ...(isInFuture && { misdated: 'too-late' }),
   }
   if (!witness) return byName
-  const [ownZxid, witnessZxid] = [getBackupZxid(entry.manifest), getBackupZxid(witness.manifest)]
-  const isNewerState = ownZxid !== undefined && witnessZxid !== undefined && ownZxid > witnessZxid
-  const isOlderState = ownZxid !== undefined && witnessZxid !== undefined && ownZxid < witnessZxid
+  const [ownZxid, referenceZxid] = [getBackupZxid(entry.manifest), getBackupZxid(witness.manifest)]
+  const isNewerState = ownZxid !== undefined && referenceZxid !== undefined && ownZxid > referenceZxid
+  const isOlderState = ownZxid !== undefined && referenceZxid !== undefined && ownZxid < referenceZxid
   if (witness.backup > entry.backup) {
     if (!isNewerState || hasBackupShrunkSharply(entry.manifest, witness.manifest)) return byName
     // The clock may have been right: an upgrade that pauses before its backup takes it later than its name says.

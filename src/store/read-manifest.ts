@@ -22,11 +22,11 @@ export type ManifestReadResult =
  */
 export async function readManifest(store: Store, clusterName: string, backup: string): Promise<ManifestReadResult> {
   try {
-    const bytes = await readStreamToBuffer(
+    const manifestBytes = await readStreamToBuffer(
       await store.get(`${clusterName}/${backup}/${manifestFileName}`),
       maxManifestBytes,
     )
-    const manifest = parseManifest(bytes)
+    const manifest = parseManifest(manifestBytes)
     if (manifest.backup === backup) return { manifest }
     return { problem: `it is the manifest of ${manifest.backup}`, missing: false }
   } catch (error) {

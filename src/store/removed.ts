@@ -3,7 +3,7 @@ import { ignoreMissing } from '../base/errors.ts'
 import { bytesToStream } from './bytes.ts'
 import { isObjectArchivedError, isObjectNotFoundError, type Store, StoreError } from './store.ts'
 
-const removedKey = (cluster: string, backup: string): string => `${cluster}/removed/${backup}.json`
+const removedKey = (clusterName: string, backupName: string): string => `${clusterName}/removed/${backupName}.json`
 
 /**
  * Writes a record to the store that the backup was removed on purpose.
@@ -18,18 +18,18 @@ export async function recordBackupRemoval(store: Store, cluster: string, backup:
  * Deletes the removal record once the backup is back. If the credentials may not delete, the record stays.
  * @throws StoreError
  */
-export async function clearRemovalRecord(store: Store, cluster: string, backup: string): Promise<void> {
-  const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
-  if (await wasBackupRemovedOnPurpose(store, cluster, backup))
-    await ignoreMissing(store.delete([removedKey(cluster, backup)]), isDenied)
+export async function clearRemovalRecord(store: Store, clusterName: string, backupName: string): Promise<void> {
+  const isDeniedError = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
+  if (await wasBackupRemovedOnPurpose(store, clusterName, backupName))
+    await ignoreMissing(store.delete([removedKey(clusterName, backupName)]), isDeniedError)
 }
 
 /**
  * True if the store has a record that the backup was removed on purpose.
  * @throws StoreError
  */
-export const wasBackupRemovedOnPurpose = (store: Store, cluster: string, backup: string): Promise<boolean> =>
-  storeHasObject(store, removedKey(cluster, backup))
+export const wasBackupRemovedOnPurpose = (store: Store, clusterName: string, backupName: string): Promise<boolean> =>
+  storeHasObject(store, removedKey(clusterName, backupName))
 
 /**
  * True if the store has an object with this key, even an archived one.

@@ -57,8 +57,8 @@ export const allRestoreKinds: readonly RestoreKind[] = [
 const isDatabase = (kind: RestoreKind): boolean => kind === 'etcd' || kind === 'iam'
 
 /** The objects that a restore of this kind reads. */
-export const getObjectsForRestore = (backup: Manifest, kind: RestoreKind): readonly BackupObject[] =>
-  backup.objects.filter(reads[kind === 'zookeeper' ? getRestorabilityRules(backup).wholeZookeeperReads : kind])
+export const getObjectsForRestore = (manifest: Manifest, kind: RestoreKind): readonly BackupObject[] =>
+  manifest.objects.filter(reads[kind === 'zookeeper' ? getRestorabilityRules(manifest).wholeZookeeperReads : kind])
 
 /** Returns the ZooKeeper ensemble's members, or undefined if this is a backup of DC/OS. */
 export const getEnsembleMembers = ({
@@ -70,24 +70,24 @@ export const getEnsembleMembers = ({
 export const getBackupConnectionString = ({ objects }: Manifest): string | undefined =>
   objects.find(object => hasObjectKind(object, 'cluster-file'))?.content.connect
 
-export function parseBackupConnectionString(backup: Manifest): ConnectionString | undefined {
-  const parsed = parseConnectionString(getBackupConnectionString(backup) ?? '')
+export function parseBackupConnectionString(manifest: Manifest): ConnectionString | undefined {
+  const parsed = parseConnectionString(getBackupConnectionString(manifest) ?? '')
   return 'servers' in parsed ? parsed : undefined
 }
 
 /** Returns the chroot that the backup's paths are below. Empty if there is none. */
-export const getBackupChroot = (backup: Manifest): string => parseBackupConnectionString(backup)?.chroot ?? ''
+export const getBackupChroot = (manifest: Manifest): string => parseBackupConnectionString(manifest)?.chroot ?? ''
 
 /**
  * True if a backup by connection string has only its chroot, or the znodes of a new server. That is what a night's
  * backup finds after a loss.
  */
-export function isBackupOfEmptyTree(backup: Manifest): boolean {
-  const content = backup.objects.find(object => hasObjectKind(object, 'zookeeper-znodes'))?.content
-  const chroot = parseBackupConnectionString(backup)?.chroot
-  if (!content || chroot === undefined) return false
-  const ofNewServer = content.serverVersion.startsWith('3.4.') ? 3 : 4
-  return content.znodes <= (chroot === '' ? ofNewServer : 1)
+export function isBackupOfEmptyTree(manifest: Manifest): boolean {
+  const znodesContent = manifest.objects.find(object => hasObjectKind(object, 'zookeeper-znodes'))?.content
+  const chroot = parseBackupConnectionString(manifest)?.chroot
+  if (!znodesContent || chroot === undefined) return false
+  const builtInZnodeCount = znodesContent.serverVersion.startsWith('3.4.') ? 3 : 4
+  return znodesContent.znodes <= (chroot === '' ? builtInZnodeCount : 1)
 }
 
 export const emptyTreeText = 'holds no znode of an application'
@@ -102,30 +102,30 @@ export const getBackupDcosVersions = ({ objects }: Manifest): readonly string[] 
 /**
  * Returns whether a backup could be used for this kind of restore, assuming that its objects are intact.
  * @param liveVersions versions that the masters run; empty if none answers
- * @param backedUp versions that the backup was taken from, if more is known than its manifest says
+ * @param backupVersions versions that the backup was taken from, if more is known than its manifest says
  */
 export function checkRestorableIfIntact(
   backup: Manifest,
   kind: RestoreKind,
   liveVersions: readonly string[],
-  backedUp: readonly string[],
+  backupVersions: readonly string[],
 ): RestoreVerdict {
   if (getObjectsForRestore(backup, kind).length === 0) return { can: 'absent' }
   if (kind === 'marathon' || kind === 'metronome') return { can: 'yes' }
   if (isBackupOfEmptyTree(backup)) return { can: 'no', why: emptyTreeText }
-  if (isDatabase(kind)) return checkDcosVersionAllowsRestore(liveVersions, backedUp)
-  const data = kind === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
-  if (data.can === 'no' || kind === 'path') return data
-  const versionVerdict = getRestorabilityRules(backup).checkVersions(liveVersions, backedUp)
-  return versionVerdict.can === 'no' ? versionVerdict : { ...data, ...versionVerdict }
+  if (isDatabase(kind)) return checkDcosVersionAllowsRestore(liveVersions, backupVersions)
+  const dataVerdict = kind === 'replicated-log' ? checkReplicatedLogsRestorable(backup) : restorableZookeeper(backup)
+  if (dataVerdict.can === 'no' || kind === 'path') return dataVerdict
+  const versionVerdict = getRestorabilityRules(backup).checkVersions(liveVersions, backupVersions)
+  return versionVerdict.can === 'no' ? versionVerdict : { ...dataVerdict, ...versionVerdict }
 }
 
 /** True if the ZooKeeper members had different data, and no majority agreed. */
-export const lacksZookeeperMajority = (backup: Manifest): boolean =>
-  getObjectsForRestore(backup, 'path').some(({ content }) => 'noMajority' in content && content.noMajority === true)
+export const lacksZookeeperMajority = (manifest: Manifest): boolean =>
+  getObjectsForRestore(manifest, 'path').some(({ content }) => 'noMajority' in content && content.noMajority === true)
 
-const restorableZookeeper = (backup: Manifest): RestoreVerdict =>
-  lacksZookeeperMajority(backup)
+const restorableZookeeper = (manifest: Manifest): RestoreVerdict =>
+  lacksZookeeperMajority(manifest)
     ? { can: 'yes', but: 'may lack data: the servers disagreed, and no majority had the same' }
     : { can: 'yes' }
 
@@ -134,14 +134,14 @@ const restorableZookeeper = (backup: Manifest): RestoreVerdict =>
  * not compare them.
  */
 export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objects'>): RestoreVerdict {
-  const copies = objects.filter(object => hasObjectKind(object, 'replicated-logs')).map(({ content }) => content)
-  const bestCopy = copies.find(copy => concernsOf(copy).length === 0)
-  if (bestCopy === undefined) {
-    const reasons = copies.map(copy => `of ${copy.from}: ${concernsOf(copy).join('; ')}`)
+  const logCopies = objects.filter(object => hasObjectKind(object, 'replicated-logs')).map(({ content }) => content)
+  const completeCopy = logCopies.find(logCopy => concernsOf(logCopy).length === 0)
+  if (completeCopy === undefined) {
+    const reasons = logCopies.map(logCopy => `of ${logCopy.from}: ${concernsOf(logCopy).join('; ')}`)
     if (reasons.length === 0) return { can: 'absent' }
     return { can: 'no', why: `has only incomplete logs, ${reasons.join('; ')}` }
   }
-  const { behind = [], notCompared } = bestCopy
+  const { behind = [], notCompared } = completeCopy
   if (behind.length > 0)
     return { can: 'yes', but: `are older than the registry that the leader had: the copy ${formatShortList(behind)}` }
   if (notCompared === undefined) return { can: 'yes' }
@@ -151,8 +151,8 @@ export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objec
 const log = z.object({ concerns: z.array(z.string()).default([]) })
 
 const concernsOf = ({ logs }: BackupObjectOfKind<'replicated-logs'>['content']): readonly string[] =>
-  Object.entries(logs).flatMap(([name, value]) =>
-    (log.safeParse(value).data?.concerns ?? []).map(concern => `${name}: ${concern}`),
+  Object.entries(logs).flatMap(([logName, logInfo]) =>
+    (log.safeParse(logInfo).data?.concerns ?? []).map(concern => `${logName}: ${concern}`),
   )
 
 /** Returns the masters whose logs had holes when the backup was taken. Such masters still vote. */
@@ -176,25 +176,25 @@ export function checkDcosVersionAllowsRestore(current: readonly string[], backed
 }
 
 /** Returns the kind of cluster that the backup was taken from. */
-export function getClusterKindOfBackup(backup: Manifest): HasClusterKind {
-  if (getBackupConnectionString(backup) !== undefined) return { kind: 'connection-string' }
-  return { kind: getEnsembleMembers(backup) ? 'zookeeper' : 'dcos' }
+export function getClusterKindOfBackup(manifest: Manifest): HasClusterKind {
+  if (getBackupConnectionString(manifest) !== undefined) return { kind: 'connection-string' }
+  return { kind: getEnsembleMembers(manifest) ? 'zookeeper' : 'dcos' }
 }
 
 /** Returns the kinds to assess. A database that the cluster has and the backup lacks is reported as a gap instead. */
-export const getRestoreKindsForBackup = (backup: Manifest): readonly RestoreKind[] =>
+export const getRestoreKindsForBackup = (manifest: Manifest): readonly RestoreKind[] =>
   keepItemsSupportedByCluster(
-    getClusterKindOfBackup(backup),
+    getClusterKindOfBackup(manifest),
     allRestoreKinds.map(kind => ({ what: kind, needs: clusterFeatureByRestoreKind[kind] })),
   )
     .map(({ what }) => what)
-    .filter(kind => !isDatabase(kind) || getObjectsForRestore(backup, kind).length > 0)
+    .filter(kind => !isDatabase(kind) || getObjectsForRestore(manifest, kind).length > 0)
 
 interface RestorabilityRules {
   /** The kind of restore whose objects `--only zookeeper` reads. */
   readonly wholeZookeeperReads: 'zookeeper' | 'path'
-  /** Checks whether a cluster with the versions `liveVersions` can run the data of the versions `backedUp`. */
-  checkVersions(liveVersions: readonly string[], backedUp: readonly string[]): RestoreVerdict
+  /** Checks whether a cluster with the versions `liveVersions` can run the data of the versions `backupVersions`. */
+  checkVersions(liveVersions: readonly string[], backupVersions: readonly string[]): RestoreVerdict
   /** Returns the gaps that leave a part of the cluster without a backup. */
   filterSeriousGaps<T>(gaps: readonly T[]): readonly T[]
 }
@@ -212,5 +212,5 @@ const restorabilityRules: RecordByClusterKind<RestorabilityRules> = {
   'connection-string': { ...ensembleRules, wholeZookeeperReads: 'path' },
 }
 
-export const getRestorabilityRules = (backup: Manifest): RestorabilityRules =>
-  selectByClusterKind(getClusterKindOfBackup(backup), restorabilityRules)
+export const getRestorabilityRules = (manifest: Manifest): RestorabilityRules =>
+  selectByClusterKind(getClusterKindOfBackup(manifest), restorabilityRules)

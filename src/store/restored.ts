@@ -12,23 +12,23 @@ export const daysKeptAfterRestore = 30
  */
 export const recordBackupUsedForRestore = (
   store: Store,
-  cluster: string,
-  backup: string,
-  scope: string,
-): Promise<void> => write(store, cluster, backup, { only: scope, at: new Date().toISOString() })
+  clusterName: string,
+  backupName: string,
+  restoreScope: string,
+): Promise<void> => write(store, clusterName, backupName, { only: restoreScope, at: new Date().toISOString() })
 
 /**
  * Copies a restore record with its original time. Otherwise each copy would keep the backup for another 30 days.
  * @throws StoreError
  */
-export const copyRestoreRecord = (store: Store, cluster: string, backup: string, restoredAt: Date): Promise<void> =>
-  write(store, cluster, backup, { firstWritten: restoredAt.toISOString() })
+export const copyRestoreRecord = (store: Store, clusterName: string, backup: string, restoredAt: Date): Promise<void> =>
+  write(store, clusterName, backup, { firstWritten: restoredAt.toISOString() })
 
-async function write(store: Store, cluster: string, backup: string, extraFields: object): Promise<void> {
-  const record = { format: 'dcosctl-restored', version: 1, backup, ...extraFields }
+async function write(store: Store, clusterName: string, backup: string, extraFields: object): Promise<void> {
+  const restoreRecord = { format: 'dcosctl-restored', version: 1, backup, ...extraFields }
   await store.put(
-    getRestoreRecordKey(cluster, backup),
-    bytesToStream(Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)),
+    getRestoreRecordKey(clusterName, backup),
+    bytesToStream(Buffer.from(`${JSON.stringify(restoreRecord, undefined, 2)}\n`)),
   )
 }
 
@@ -42,8 +42,8 @@ const maxRecordBytes = 16 * 1024
  */
 export async function readLastRestoreTime(store: Store, cluster: string, backup: string, written: Date): Promise<Date> {
   try {
-    const bytes = await readStreamToBuffer(await store.get(getRestoreRecordKey(cluster, backup)), maxRecordBytes)
-    return new Date(copy.safeParse(JSON.parse(bytes.toString())).data?.firstWritten ?? written)
+    const recordBytes = await readStreamToBuffer(await store.get(getRestoreRecordKey(cluster, backup)), maxRecordBytes)
+    return new Date(copy.safeParse(JSON.parse(recordBytes.toString())).data?.firstWritten ?? written)
   } catch (error) {
     if (
       isObjectNotFoundError(error) ||

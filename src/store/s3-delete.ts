@@ -18,16 +18,16 @@ export async function deleteS3Objects(
 ): Promise<void> {
   const Bucket = options.bucket
   const Delete = { Objects: keys.map(Key => ({ Key })), Quiet: true }
-  const response = await ignoreMissing(
+  const batchResponse = await ignoreMissing(
     client.send(new sdk.DeleteObjectsCommand({ Bucket, Delete })),
     isBatchDeleteUnsupported,
   )
-  if (!response) {
+  if (!batchResponse) {
     const isGone = (error: unknown) => getS3ErrorInfo(error).name === 'NoSuchKey'
     await mapParallel(keys, 8, Key => ignoreMissing(client.send(new sdk.DeleteObjectCommand({ Bucket, Key })), isGone))
     return
   }
-  const errors = (response.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
+  const errors = (batchResponse.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
   const [firstError] = errors
   if (firstError === undefined) return
   const errorKind = firstError.Code === 'AccessDenied' ? 'denied' : 'other'
@@ -49,9 +49,9 @@ export async function getS3ObjectLock(
   options: S3Options,
   Key: string,
 ): Promise<ObjectLockStatus> {
-  const object = { Bucket: options.bucket, Key }
+  const objectLocation = { Bucket: options.bucket, Key }
   const head = await ignoreMissing(
-    client.send(new sdk.HeadObjectCommand(object)),
+    client.send(new sdk.HeadObjectCommand(objectLocation)),
     error => getS3ErrorInfo(error).status === 404,
   )
   if (head?.ObjectLockLegalHoldStatus === 'ON') return 'held'
@@ -59,7 +59,7 @@ export async function getS3ObjectLock(
   if (head?.ObjectLockRetainUntilDate || !head?.VersionId) return head?.ObjectLockRetainUntilDate
   try {
     // Without s3:GetObjectRetention, HeadObject silently omits the lock, whereas this request is denied.
-    return (await client.send(new sdk.GetObjectRetentionCommand(object))).Retention?.RetainUntilDate
+    return (await client.send(new sdk.GetObjectRetentionCommand(objectLocation))).Retention?.RetainUntilDate
   } catch (error) {
     const { objectLock } = options
     if (isS3AccessDenied(error))

@@ -98,13 +98,13 @@ const unknownCaErrorCodes = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ])
 
-function explainClass({ storageClass }: S3ErrorContext, name: string): Explained | undefined {
-  if (name === 'InvalidObjectState') {
+function explainClass({ storageClass }: S3ErrorContext, errorName: string): Explained | undefined {
+  if (errorName === 'InvalidObjectState') {
     const remedy = suggest`retrieve every object of the backup first, which takes hours:  aws s3api restore-object`
     return { trouble: 'archived', why: 'it is archived', remedy }
   }
   // Ceph reports an unknown storage class only as InvalidArgument.
-  if (storageClass === undefined || !['InvalidStorageClass', 'InvalidArgument'].includes(name)) return undefined
+  if (storageClass === undefined || !['InvalidStorageClass', 'InvalidArgument'].includes(errorName)) return undefined
   const remedy = `if the server has no class ${storageClass}, correct storageClass in the cluster file`
   return { trouble: 'unsupported', remedy }
 }
@@ -119,15 +119,15 @@ function explainProxyOrHostName({ bucket, endpoint }: S3ErrorContext, error: unk
       why: 'no way leads there',
       remedy: 'correct HTTPS_PROXY, HTTP_PROXY or NO_PROXY, or have the proxy allow this server',
     }
-  const server = URL.parse(endpoint ?? '')?.hostname ?? 'the endpoint'
-  const host = `${bucket}.${server}`
+  const endpointHost = URL.parse(endpoint ?? '')?.hostname ?? 'the endpoint'
+  const bucketHost = `${bucket}.${endpointHost}`
   const { name, message } = getS3ErrorInfo(error)
-  if (!message.includes(host)) return undefined
-  const remedy = suggest`if ${server} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
+  if (!message.includes(bucketHost)) return undefined
+  const remedy = suggest`if ${endpointHost} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
-    return { trouble: 'unreachable', why: `this host can't resolve the name ${host}`, remedy }
+    return { trouble: 'unreachable', why: `this host can't resolve the name ${bucketHost}`, remedy }
   if (name !== 'ERR_TLS_CERT_ALTNAME_INVALID') return undefined
-  return { trouble: 'unreachable', why: `the server's certificate is not for ${host}`, remedy }
+  return { trouble: 'unreachable', why: `the server's certificate is not for ${bucketHost}`, remedy }
 }
 
 /** True for silence, and for an answer without the marks of S3. Some servers send their 404 without any. */
@@ -141,25 +141,25 @@ function mayComeFromProxy(error: unknown): boolean {
 function mentionProxy({ proxy }: S3ErrorContext, explanation: Explained): Explained {
   if (!proxy) return explanation
   const { trouble, why = 'the server refused', remedy } = explanation
-  const allow = `have the proxy allow ${proxy.server}, or add that to NO_PROXY`
+  const proxyHint = `have the proxy allow ${proxy.server}, or add that to NO_PROXY`
   return {
     trouble,
     why: `${why}, unless the proxy ${proxy.address} is the cause`,
-    remedy: remedy === undefined ? allow : prefixSuggestion(`${allow}; if it is not the cause, `, remedy),
+    remedy: remedy === undefined ? proxyHint : prefixSuggestion(`${proxyHint}; if it is not the cause, `, remedy),
   }
 }
 
 function explain(context: S3ErrorContext, name: string, status: number | undefined): Explained {
   const { bucket, profile, accessKeyId } = context
-  const key = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
+  const accessKeyText = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
   const profileHint = profile && `correct the profile ${profile} in ~/.aws`
   const { AWS_ACCESS_KEY_ID: envKeyId, AWS_PROFILE: envProfile = 'default' } = process.env
-  const variables = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
-  const otherCredentials =
+  const variableNamesText = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
+  const credentialsHint =
     profileHint ??
     (envKeyId === accessKeyId
-      ? `correct ${variables}`
-      : `correct the profile ${envProfile} in ~/.aws/credentials, or set ${variables}`)
+      ? `correct ${variableNamesText}`
+      : `correct the profile ${envProfile} in ~/.aws/credentials, or set ${variableNamesText}`)
   if (name === 'NoSuchBucket') {
     const remedy = `create the bucket or correct ${setting(context, 'bucket')}: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy }
@@ -170,15 +170,15 @@ function explain(context: S3ErrorContext, name: string, status: number | undefin
     return { trouble: 'denied', why: 'no credentials were found', remedy }
   }
   if (name === 'InvalidAccessKeyId')
-    return { trouble: 'denied', why: `the server refuses the login ${key}`, remedy: otherCredentials }
+    return { trouble: 'denied', why: `the server refuses the login ${accessKeyText}`, remedy: credentialsHint }
   if (name === 'SignatureDoesNotMatch')
-    return { trouble: 'denied', why: `the secret is not the right one ${key}`, remedy: otherCredentials }
+    return { trouble: 'denied', why: `the secret is not the right one ${accessKeyText}`, remedy: credentialsHint }
   if (name === 'RequestTimeTooSkewed') {
     return { trouble: 'denied', why: "this host's clock is wrong", remedy: setClock }
   }
   if (name === 'ExpiredToken') {
     const remedy = 'get new credentials: AWS_SESSION_TOKEN, or aws sso login'
-    return { trouble: 'denied', why: `the session has expired ${key}`, remedy }
+    return { trouble: 'denied', why: `the session has expired ${accessKeyText}`, remedy }
   }
   if (name === 'PreconditionFailed') return { trouble: 'other', why: 'the object has been replaced' }
   if (name === 'PermanentRedirect' || name === 'AuthorizationHeaderMalformed' || status === 301) {
@@ -190,7 +190,7 @@ function explain(context: S3ErrorContext, name: string, status: number | undefin
   }
   if (status === 401 || status === 403) {
     const remedy = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold`
-    return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${key}`, remedy }
+    return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${accessKeyText}`, remedy }
   }
   if (name === 'QuotaExceeded' || name === 'StorageFull' || status === 507) {
     return { trouble: 'no-space', why: 'no room left', remedy: 'raise the quota or remove old backups' }

@@ -23,17 +23,17 @@ export async function createS3ObjectExclusively(
 ): Promise<'created' | 'exists'> {
   // Check first, because Ceph 16 ignores the condition on versioned buckets and Swift rejects it.
   if (await isThere()) return 'exists'
-  const object = { ...to, ...creation, Body: bytes }
-  let condition: { readonly IfNoneMatch?: '*' } = { IfNoneMatch: '*' }
+  const putParams = { ...to, ...creation, Body: bytes }
+  let conditionParams: { readonly IfNoneMatch?: '*' } = { IfNoneMatch: '*' }
   for (let attempt = 1; ; attempt++) {
     try {
-      await client.send(new sdk.PutObjectCommand({ ...object, ...condition }))
+      await client.send(new sdk.PutObjectCommand({ ...putParams, ...conditionParams }))
       return 'created'
     } catch (error) {
       const { status } = getS3ErrorInfo(error)
       // 409: another request is writing the object and may still fail.
       if (status === 409 && attempt < 10) await pause(100 * attempt)
-      else if (isS3NotImplemented(error) && condition.IfNoneMatch) condition = {}
+      else if (isS3NotImplemented(error) && conditionParams.IfNoneMatch) conditionParams = {}
       else if (status !== 412) throw error
       // 412 after a retry: the object may come from our first attempt.
       else return wasRetried(error) && (await isOurs()) ? 'created' : 'exists'

@@ -13,12 +13,12 @@ interface Below {
  * Lists the objects under a prefix. Falls back to ListObjects, because older Ceph, Scality and DigitalOcean answer
  * ListObjectsV2 as version 1: truncated, but without a token.
  */
-export async function* listS3Objects(sdk: S3Sdk, client: S3Client, scope: Below): AsyncGenerator<_Object> {
+export async function* listS3Objects(sdk: S3Sdk, client: S3Client, bucketAndPrefix: Below): AsyncGenerator<_Object> {
   let ContinuationToken: string | undefined
   let Marker: string | undefined
   do {
-    const request = client.send(new sdk.ListObjectsV2Command({ ...scope, ContinuationToken }))
-    const page = await ignoreMissing(request, isS3NotImplemented)
+    const pagePromise = client.send(new sdk.ListObjectsV2Command({ ...bucketAndPrefix, ContinuationToken }))
+    const page = await ignoreMissing(pagePromise, isS3NotImplemented)
     if (!page) break
     requireListing(page)
     yield* page.Contents ?? []
@@ -29,7 +29,7 @@ export async function* listS3Objects(sdk: S3Sdk, client: S3Client, scope: Below)
   } while (ContinuationToken)
 
   for (;;) {
-    const page = await client.send(new sdk.ListObjectsCommand({ ...scope, Marker }))
+    const page = await client.send(new sdk.ListObjectsCommand({ ...bucketAndPrefix, Marker }))
     requireListing(page)
     const { Contents = [], IsTruncated, NextMarker } = page
     const nextMarker = NextMarker || Contents.at(-1)?.Key
@@ -57,12 +57,12 @@ const stuckListingError = (): Error => new OperationError('the list is incomplet
 export async function* listMultipartUploads(
   sdk: S3Sdk,
   client: S3Client,
-  scope: Below,
+  bucketAndPrefix: Below,
 ): AsyncGenerator<MultipartUpload> {
   const seenMarkers = new Set<string>()
   for (let markers = {}; ; ) {
-    const request = client.send(new sdk.ListMultipartUploadsCommand({ ...scope, ...markers }))
-    const page = await ignoreMissing(request, error => isS3AccessDenied(error) || isS3NotImplemented(error))
+    const pagePromise = client.send(new sdk.ListMultipartUploadsCommand({ ...bucketAndPrefix, ...markers }))
+    const page = await ignoreMissing(pagePromise, error => isS3AccessDenied(error) || isS3NotImplemented(error))
     yield* page?.Uploads ?? []
     if (!page?.IsTruncated) return
     const lastUpload = page.Uploads?.at(-1)

@@ -8,19 +8,19 @@ interface Answered {
 
 export function logS3Requests(client: S3Client, bucket: string): void {
   client.middlewareStack.add(
-    (next, { commandName = '' }) =>
+    (nextHandler, { commandName = '' }) =>
       async args => {
         const { Key, Prefix } = args.input as { readonly Key?: string; readonly Prefix?: string }
         const purpose = `${commandName.replace(/Command$/, '')} ${Key ?? Prefix ?? ''}`.trim()
-        const startedAt = performance.now()
-        const log = (result: string) => logOperation({ kind: 'store', node: bucket, purpose }, startedAt, result)
+        const startMs = performance.now()
+        const logRequest = (result: string) => logOperation({ kind: 'store', node: bucket, purpose }, startMs, result)
         try {
-          const result = await next(args)
-          log(String(result.output.$metadata.httpStatusCode))
-          return result
+          const handlerResult = await nextHandler(args)
+          logRequest(String(handlerResult.output.$metadata.httpStatusCode))
+          return handlerResult
         } catch (error) {
-          const status = (error as Answered | undefined)?.$metadata?.httpStatusCode
-          log(status === undefined ? formatErrorForLog(error) : `${status}, ${formatErrorForLog(error)}`)
+          const httpStatus = (error as Answered | undefined)?.$metadata?.httpStatusCode
+          logRequest(httpStatus === undefined ? formatErrorForLog(error) : `${httpStatus}, ${formatErrorForLog(error)}`)
           throw error
         }
       },

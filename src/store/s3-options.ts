@@ -98,9 +98,9 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: Pro
   logS3Requests(client, options.bucket)
   if (usesMd5(options)) {
     client.middlewareStack.add(
-      next => args => {
-        sumWithMd5(args.request)
-        return next(args)
+      nextHandler => middlewareArgs => {
+        sumWithMd5(middlewareArgs.request)
+        return nextHandler(middlewareArgs)
       },
       { step: 'build', priority: 'low' },
     )
@@ -109,11 +109,11 @@ export function createS3Client(sdk: S3Sdk, options: S3Options, proxyOptions: Pro
 }
 
 function limitSilence({ config: { requestHandler } }: S3Client, timeouts: S3Timeouts): void {
-  const handle = requestHandler.handle.bind(requestHandler)
+  const originalHandle = requestHandler.handle.bind(requestHandler)
   requestHandler.handle = (request: { hostname: string; port?: number; method: string }, options?: object) =>
     sendUnlessServerStoppedAnswering(`${request.hostname}:${request.port}`, timeouts, abortSignal =>
       // An upload may take any time, as long as data keeps flowing.
-      handle(request, { ...options, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
+      originalHandle(request, { ...options, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
     )
 }
 

@@ -13,17 +13,17 @@ export async function usesPathStyle(
   { pathStyle, endpoint, bucket }: S3Options,
   proxyOptions: ProxyEnvironmentOptions,
 ): Promise<boolean> {
-  const url = URL.parse(endpoint ?? '')
-  if (pathStyle !== undefined || !url) return pathStyle ?? false
-  const server = urlToDestination(url)
+  const endpointUrl = URL.parse(endpoint ?? '')
+  if (pathStyle !== undefined || !endpointUrl) return pathStyle ?? false
+  const destination = urlToDestination(endpointUrl)
   // The SDK also uses the path style for IP addresses and for bucket names that are not valid in a host name.
-  if (isIP(server.host) || (server.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
+  if (isIP(destination.host) || (destination.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
   const findHostProblem = (host: string) =>
-    tryToReach({ ...server, host }, proxyOptions).then(() => undefined, faultOfName)
-  const bucketHost = `${bucket}.${server.host}`
-  const reason = await findHostProblem(bucketHost)
-  if (reason === undefined || (await findHostProblem(server.host)) !== undefined) return false
-  proxyOptions.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${bucketHost} ${reason}.`)
+    tryToReach({ ...destination, host }, proxyOptions).then(() => undefined, faultOfName)
+  const bucketHost = `${bucket}.${destination.host}`
+  const hostProblem = await findHostProblem(bucketHost)
+  if (hostProblem === undefined || (await findHostProblem(destination.host)) !== undefined) return false
+  proxyOptions.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${bucketHost} ${hostProblem}.`)
   return true
 }
 
@@ -37,8 +37,8 @@ async function tryToReach(server: OutboundDestination, proxyOptions: ProxyEnviro
     return
   }
   const url = new URL(`${server.isTls ? 'https' : 'http'}://${server.host}:${server.port}`)
-  const request = { method: 'HEAD', timeoutMs: 15_000, isFromServer: isS3Answer } as const
-  const { answer, doubt } = await sendSmallRequest(url, request, { ...proxyOptions, warn() {} })
+  const headRequest = { method: 'HEAD', timeoutMs: 15_000, isFromServer: isS3Answer } as const
+  const { answer, doubt } = await sendSmallRequest(url, headRequest, { ...proxyOptions, warn() {} })
   answer.discard()
   if (doubt) throw doubt
 }

@@ -38,7 +38,7 @@ const lastServers = new WeakMap<RequestHandler, OutboundDestination>()
 
 /** S3 servers give each request an id, or at least send their errors as XML. A proxy sends a web page or nothing. */
 export const isS3Answer = (headers: OutboundAnswer['headers']): boolean =>
-  Object.keys(headers).some(name => /^x-(amzn?|goog|guploader)-/.test(name)) ||
+  Object.keys(headers).some(headerName => /^x-(amzn?|goog|guploader)-/.test(headerName)) ||
   /^(application|text)\/xml/.test(String(headers['content-type']))
 
 /**
@@ -50,23 +50,23 @@ export function routeThroughProxy(
   createHandler: (route: OutboundRoute) => RequestHandler,
   proxyOptions: ProxyEnvironmentOptions,
 ): void {
-  const withoutProxy = { handle: handler.handle.bind(handler) }
-  const handlers = new Map<string, RequestHandler>()
+  const directHandler = { handle: handler.handle.bind(handler) }
+  const handlersByRoute = new Map<string, RequestHandler>()
   const handlerOf = (route: OutboundRoute) => {
-    const key = `${route.kind} ${route.kind === 'direct' ? '' : route.proxy}`
-    const handler = handlers.get(key) ?? createHandler(route)
-    handlers.set(key, handler)
-    return handler
+    const routeKey = `${route.kind} ${route.kind === 'direct' ? '' : route.proxy}`
+    const routeHandler = handlersByRoute.get(routeKey) ?? createHandler(route)
+    handlersByRoute.set(routeKey, routeHandler)
+    return routeHandler
   }
   handler.handle = async (request: SdkRequest, options?: { readonly abortSignal?: unknown }) => {
     const url = new URL(`${request.protocol}//${request.hostname}:${request.port ?? ''}`)
     const signal = options?.abortSignal instanceof AbortSignal ? options.abortSignal : new AbortController().signal
-    const server = urlToDestination(url)
-    lastServers.set(handler, server)
-    const { answer } = await sendOutbound(server, proxyOptions, signal, async (route, abortSignal) => {
+    const destination = urlToDestination(url)
+    lastServers.set(handler, destination)
+    const { answer } = await sendOutbound(destination, proxyOptions, signal, async (route, abortSignal) => {
       const { path, headers } = addressRequest(route, { ...request, host: url.host })
       const routed = { ...request, path, headers: { ...request.headers, ...headers } }
-      const { response }: { response: SdkResponse } = await (route ? handlerOf(route) : withoutProxy).handle(routed, {
+      const { response }: { response: SdkResponse } = await (route ? handlerOf(route) : directHandler).handle(routed, {
         ...options,
         abortSignal,
       })
@@ -85,7 +85,7 @@ export function routeThroughProxy(
 
 /** Returns the proxy through which the client's last request went, if any. */
 export function findLastProxy({ config }: S3Client, proxyOptions: ProxyEnvironmentOptions): ProxyInUse | undefined {
-  const server = lastServers.get(config.requestHandler)
-  const address = server && findProxyInUse(server, proxyOptions)
-  return server && address ? { address, server: server.host } : undefined
+  const lastDestination = lastServers.get(config.requestHandler)
+  const address = lastDestination && findProxyInUse(lastDestination, proxyOptions)
+  return lastDestination && address ? { address, server: lastDestination.host } : undefined
 }

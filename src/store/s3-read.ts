@@ -20,16 +20,16 @@ export async function openResumableS3Body(
   getObject: Open,
   withStoreErrors: ErrorWrapper,
 ): Promise<AsyncIterable<Uint8Array>> {
-  const from = range?.from ?? 0
-  if (range?.to !== undefined && range.to <= from) return Readable.from([])
+  const startOffset = range?.from ?? 0
+  if (range?.to !== undefined && range.to <= startOffset) return Readable.from([])
   const first = await withStoreErrors(() =>
-    ignoreMissing(getObject(range === undefined ? {} : { Range: rangeOf(from, range.to) }), isRangePastEnd),
+    ignoreMissing(getObject(range === undefined ? {} : { Range: rangeOf(startOffset, range.to) }), isRangePastEnd),
   )
-  return first === undefined ? Readable.from([]) : read(first, from, range?.to, getObject, withStoreErrors)
+  return first === undefined ? Readable.from([]) : read(first, startOffset, range?.to, getObject, withStoreErrors)
 }
 
-function rangeOf(from: number, to: number | undefined): string {
-  return `bytes=${from}-${to === undefined ? '' : to - 1}`
+function rangeOf(startOffset: number, endOffset: number | undefined): string {
+  return `bytes=${startOffset}-${endOffset === undefined ? '' : endOffset - 1}`
 }
 
 /** Status 416 means that the range begins after the end of the object. We then return an empty stream. */
@@ -38,7 +38,7 @@ const isRangePastEnd = (error: unknown): boolean => error instanceof Error && er
 async function* read(
   firstResponse: GetObjectCommandOutput,
   from: number,
-  to: number | undefined,
+  requestedEnd: number | undefined,
   getObject: Open,
   withStoreErrors: ErrorWrapper,
 ): AsyncGenerator<Uint8Array> {
@@ -46,13 +46,13 @@ async function* read(
   const end = ContentLength === undefined ? undefined : from + ContentLength
   const reopen = () =>
     withStoreErrors(() =>
-      getObject({ Range: rangeOf(position, to ?? end), ...(ETag === undefined ? {} : { IfMatch: ETag }) }),
+      getObject({ Range: rangeOf(position, requestedEnd ?? end), ...(ETag === undefined ? {} : { IfMatch: ETag }) }),
     )
-  let body = bodyOf(firstResponse)
+  let bodyIterator = bodyOf(firstResponse)
   let position = from
   try {
     for (let dropCount = 0; ; ) {
-      const { chunk, dropped } = await next(body)
+      const { chunk, dropped } = await next(bodyIterator)
       if (chunk !== undefined) {
         dropCount = 0
         position += chunk.byteLength
@@ -63,11 +63,11 @@ async function* read(
         const cause = dropped ?? new OperationError(`the body ended after ${position - from} of ${ContentLength} bytes`)
         await withStoreErrors(() => Promise.reject(cause))
       } else {
-        body = bodyOf(await reopen())
+        bodyIterator = bodyOf(await reopen())
       }
     }
   } finally {
-    await body.return?.()
+    await bodyIterator.return?.()
   }
 }
 

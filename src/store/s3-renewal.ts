@@ -3,22 +3,22 @@ import type { S3Client } from '@aws-sdk/client-s3'
 import { isObject } from '../base/same-json.ts'
 
 /** The answer to a HEAD request has no body, so its status is all that tells. */
-function mayHaveExpired(error: unknown, command: string): boolean {
+function mayHaveExpired(error: unknown, commandName: string): boolean {
   if (!isObject(error)) return false
   const isBadRequest = isObject(error.$metadata) && error.$metadata.httpStatusCode === 400
-  return error.name === 'ExpiredToken' || (isBadRequest && command.startsWith('Head'))
+  return error.name === 'ExpiredToken' || (isBadRequest && commandName.startsWith('Head'))
 }
 
 /** Repeats such a request once. The client needs `ignoreCache`, or the SDK never opens ~/.aws a second time. */
 export function renewExpiredCredentials(client: S3Client): void {
   const { credentials } = client.config
   client.middlewareStack.add(
-    (next, { commandName = '' }) =>
-      args =>
-        next(args).catch(async (error: unknown) => {
+    (nextHandler, { commandName = '' }) =>
+      middlewareArgs =>
+        nextHandler(middlewareArgs).catch(async (error: unknown) => {
           if (!mayHaveExpired(error, commandName)) throw error
           await credentials({ forceRefresh: true }).catch(() => Promise.reject(error))
-          return next(args)
+          return nextHandler(middlewareArgs)
         }),
     { step: 'initialize', priority: 'high' },
   )

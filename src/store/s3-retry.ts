@@ -57,16 +57,16 @@ export function createS3RetryStrategy(timeouts: S3Timeouts): RetryStrategy {
   return {
     acquireInitialRetryToken: async () => token(0),
     async refreshRetryTokenForRetry(lastToken, { errorType, retryAfterHint }) {
-      const count = lastToken.getRetryCount() + 1
-      const isBusy = errorType === 'THROTTLING'
-      if (count >= attempts || !(isBusy || errorType === 'TRANSIENT')) throw new OperationError('not again')
-      const backoffMs = Math.min((isBusy ? firstPauseWhenBusy : firstPause) * 2 ** (count - 1), longestPause)
-      const requestedMs = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryAfterMs)
-      await sleep(Math.max(backoffMs * (0.5 + Math.random() / 2), requestedMs))
-      return token(count)
+      const retryCount = lastToken.getRetryCount() + 1
+      const isThrottled = errorType === 'THROTTLING'
+      if (retryCount >= attempts || !(isThrottled || errorType === 'TRANSIENT')) throw new OperationError('not again')
+      const backoffMs = Math.min((isThrottled ? firstPauseWhenBusy : firstPause) * 2 ** (retryCount - 1), longestPause)
+      const retryAfterMs = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryAfterMs)
+      await sleep(Math.max(backoffMs * (0.5 + Math.random() / 2), retryAfterMs))
+      return token(retryCount)
     },
     recordSuccess() {},
   }
 }
 
-const token = (count: number): Token => ({ getRetryCount: () => count, getRetryDelay: () => 0 })
+const token = (retryCount: number): Token => ({ getRetryCount: () => retryCount, getRetryDelay: () => 0 })

@@ -41,25 +41,25 @@ const isTimeout = (error: unknown): boolean =>
  * clean up. Any response resets this.
  */
 export async function sendUnlessServerStoppedAnswering<T>(
-  server: string,
+  hostAndPort: string,
   limits: Limits,
   send: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const { idleTimeoutMs, maxSilenceMs } = limits
-  const silence: Silence = silences.get(server) ?? { first: undefined, givenUpAt: undefined, requests: new Set() }
-  silences.set(server, silence)
-  const isGivenUp = () => silence.givenUpAt !== undefined && performance.now() - silence.givenUpAt < maxSilenceMs
+  const silence: Silence = silences.get(hostAndPort) ?? { first: undefined, givenUpAt: undefined, requests: new Set() }
+  silences.set(hostAndPort, silence)
+  const isServerGivenUp = () => silence.givenUpAt !== undefined && performance.now() - silence.givenUpAt < maxSilenceMs
   const controller = new AbortController()
-  let timer: NodeJS.Timeout | undefined
+  let abortTimer: NodeJS.Timeout | undefined
   const request = {
     startedAt: performance.now(),
     shorten() {
-      clearTimeout(timer)
-      timer = setTimeout(() => isGivenUp() && controller.abort(), maxSilenceMs / 30)
+      clearTimeout(abortTimer)
+      abortTimer = setTimeout(() => isServerGivenUp() && controller.abort(), maxSilenceMs / 30)
     },
   }
   silence.requests.add(request)
-  if (isGivenUp()) request.shorten()
+  if (isServerGivenUp()) request.shorten()
   try {
     const response = await trackPendingStoreCall('network', () => send(controller.signal))
     silence.first = undefined
@@ -70,25 +70,25 @@ export async function sendUnlessServerStoppedAnswering<T>(
     silence.requests.delete(request)
     const now = performance.now()
     silence.first ??= { timedOutAt: now, silentSince: Math.max(request.startedAt, now - longestStallMs(idleTimeoutMs)) }
-    if (!isGivenUp()) {
+    if (!isServerGivenUp()) {
       if (!provesSilence(silence, request.startedAt, limits)) throw error
       silence.givenUpAt = now
-      for (const otherCall of silence.requests) otherCall.shorten()
+      for (const otherRequest of silence.requests) otherRequest.shorten()
     }
     throw new StoreSilentError('repeated attempts timed out')
   } finally {
-    clearTimeout(timer)
+    clearTimeout(abortTimer)
     silence.requests.delete(request)
   }
 }
 
 function provesSilence(
   { first, requests }: Silence,
-  startedAt: number,
+  requestStartMs: number,
   { idleTimeoutMs, maxSilenceMs }: Limits,
 ): boolean {
   const now = performance.now()
-  const isRetry = first !== undefined && startedAt >= first.timedOutAt
-  const isAnotherMoving = [...requests].some(call => now - call.startedAt > longestStallMs(idleTimeoutMs))
+  const isRetry = first !== undefined && requestStartMs >= first.timedOutAt
+  const isAnotherMoving = [...requests].some(request => now - request.startedAt > longestStallMs(idleTimeoutMs))
   return isRetry && now - first.silentSince >= maxSilenceMs && !isAnotherMoving
 }

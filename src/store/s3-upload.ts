@@ -33,13 +33,13 @@ export async function uploadS3Object(options: S3UploadOptions, body: AsyncIterab
     return
   }
 
-  const token = randomUUID()
-  const createParams = { ...to, ...creation, Metadata: { [tokenName]: token } }
+  const uploadToken = randomUUID()
+  const createParams = { ...to, ...creation, Metadata: { [tokenName]: uploadToken } }
   const { UploadId } = await client.send(new sdk.CreateMultipartUploadCommand(createParams))
   if (UploadId === undefined) throw new OperationError('the server began a multipart upload without an UploadId')
   try {
-    const Parts = await sendParts(options, UploadId, firstPart, parts, sent)
-    await complete(options, UploadId, Parts, token)
+    const completedParts = await sendParts(options, UploadId, firstPart, parts, sent)
+    await complete(options, UploadId, completedParts, uploadToken)
   } catch (error) {
     await parts.return(undefined)
     await abortMultipartUpload(sdk, client, to, UploadId)
@@ -73,35 +73,35 @@ async function sendParts(
   freeBuffers: Buffer[],
 ): Promise<CompletedPart[]> {
   const completedParts: CompletedPart[] = []
-  const underWay = new Set<Promise<void>>()
+  const pendingUploads = new Set<Promise<void>>()
   const failures: unknown[] = []
   const { ChecksumAlgorithm } = creation
-  const send = async (PartNumber: number, Body: Buffer) => {
-    const part = { ...to, UploadId, PartNumber, Body, ...(ChecksumAlgorithm ? { ChecksumAlgorithm } : {}) }
-    const { ETag, ChecksumCRC32 } = await client.send(new sdk.UploadPartCommand(part))
+  const sendPart = async (PartNumber: number, Body: Buffer) => {
+    const partParams = { ...to, UploadId, PartNumber, Body, ...(ChecksumAlgorithm ? { ChecksumAlgorithm } : {}) }
+    const { ETag, ChecksumCRC32 } = await client.send(new sdk.UploadPartCommand(partParams))
     completedParts.push({ PartNumber, ETag, ...(ChecksumCRC32 === undefined ? {} : { ChecksumCRC32 }) })
     if (Body.length === limits.partBytes) freeBuffers.push(Body)
   }
-  const begin = async (number: number, part: Buffer) => {
-    const partUpload = send(number, part)
+  const startPartUpload = async (partNumber: number, partBuffer: Buffer) => {
+    const partUpload = sendPart(partNumber, partBuffer)
       .catch(error => void failures.push(error))
-      .finally(() => underWay.delete(partUpload))
-    underWay.add(partUpload)
-    if (underWay.size >= limits.partsAtOnce) await Promise.race(underWay)
+      .finally(() => pendingUploads.delete(partUpload))
+    pendingUploads.add(partUpload)
+    if (pendingUploads.size >= limits.partsAtOnce) await Promise.race(pendingUploads)
   }
 
   try {
-    let number = 1
-    await begin(number, firstPart)
-    for await (const part of laterParts) {
+    let partNumber = 1
+    await startPartUpload(partNumber, firstPart)
+    for await (const partBuffer of laterParts) {
       if (failures.length > 0) break
-      if (++number > maxParts) {
+      if (++partNumber > maxParts) {
         throw new OperationError(`longer than ${maxParts} parts of ${limits.partBytes} bytes; larger parts are needed`)
       }
-      await begin(number, part)
+      await startPartUpload(partNumber, partBuffer)
     }
   } finally {
-    await Promise.all(underWay)
+    await Promise.all(pendingUploads)
   }
   if (failures.length > 0) throw failures[0]
   return completedParts.sort((a, b) => (a.PartNumber ?? 0) - (b.PartNumber ?? 0))
@@ -117,8 +117,8 @@ export async function abortMultipartUpload(
   target: S3UploadOptions['to'],
   UploadId: string,
 ): Promise<boolean> {
-  for (const wait of [0, 200, 500, 1000, 2000, 4000]) {
-    await pause(wait)
+  for (const delayMs of [0, 200, 500, 1000, 2000, 4000]) {
+    await pause(delayMs)
     try {
       await client.send(new sdk.AbortMultipartUploadCommand({ ...target, UploadId }))
     } catch (error) {
@@ -161,9 +161,9 @@ export async function getUploadLastWriteTime(
       )
       for (const { LastModified } of Parts) if (LastModified && (!last || LastModified > last)) last = LastModified
       // At the end, Ceph 16 still reports more, with marker 0. Only a higher marker counts.
-      const end = Math.max(partMarker, ...Parts.map(({ PartNumber = 0 }) => PartNumber))
-      if (!IsTruncated || end === partMarker) break
-      partMarker = end
+      const highestPartNumber = Math.max(partMarker, ...Parts.map(({ PartNumber = 0 }) => PartNumber))
+      if (!IsTruncated || highestPartNumber === partMarker) break
+      partMarker = highestPartNumber
     }
     return last
   } catch (error) {

@@ -22,11 +22,11 @@ import { assertValidStoreKey, isArchiveStorageClass, isObjectArchivedError, type
 
 /**
  * Creates the store without sending a request. The SDK is loaded only here, so that other commands start faster.
- * @param now the clock from which Object Lock's retention is counted
+ * @param getNow the clock from which Object Lock's retention is counted
  */
 export async function createS3Store(
   options: S3Options,
-  now: () => Date,
+  getNow: () => Date,
   proxyOptions: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
@@ -37,13 +37,13 @@ export async function createS3Store(
   )
   const location = formatS3Location(options)
   const Bucket = options.bucket
-  const folder = options.prefix === '' ? '' : `${options.prefix}/`
-  if (folder !== '') assertValidStoreKey(location, options.prefix)
-  const locate = (key: string) => {
-    assertValidStoreKey(location, folder + key)
-    return { Bucket, Key: folder + key }
+  const keyPrefix = options.prefix === '' ? '' : `${options.prefix}/`
+  if (keyPrefix !== '') assertValidStoreKey(location, options.prefix)
+  const toBucketAndKey = (key: string) => {
+    assertValidStoreKey(location, keyPrefix + key)
+    return { Bucket, Key: keyPrefix + key }
   }
-  const errorContext = async (): Promise<S3ErrorContext> => {
+  const buildErrorContext = async (): Promise<S3ErrorContext> => {
     const accessKeyId = await client.config.credentials().then(
       ({ accessKeyId }) => accessKeyId,
       () => undefined, // If there are no credentials, the error being explained already says so.
@@ -59,44 +59,44 @@ export async function createS3Store(
       proxy: findLastProxy(client, proxyOptions),
     }
   }
-  const withStoreErrors = async <T>(message: string, work: () => Promise<T>): Promise<T> => {
+  const withStoreErrors = async <T>(failureMessage: string, work: () => Promise<T>): Promise<T> => {
     try {
       return await work()
     } catch (error) {
-      throw s3Error(await errorContext(), message, error)
+      throw s3Error(await buildErrorContext(), failureMessage, error)
     }
   }
-  const wrapListing = async function* <T>(message: string, items: AsyncIterable<T>): AsyncGenerator<T> {
+  const wrapListing = async function* <T>(failureMessage: string, items: AsyncIterable<T>): AsyncGenerator<T> {
     try {
       yield* items
     } catch (error) {
-      throw s3Error(await errorContext(), message, error)
+      throw s3Error(await buildErrorContext(), failureMessage, error)
     }
   }
 
-  const hasContent = async (key: string, bytes: Uint8Array) => {
-    const maxBytes = bytes.byteLength + 1
+  const objectHasBytes = async (key: string, expectedBytes: Uint8Array) => {
+    const maxBytes = expectedBytes.byteLength + 1
     const storedBytes = await readStreamToBuffer(await store.get(key, { from: 0, to: maxBytes }), maxBytes)
-    return storedBytes.equals(bytes)
+    return storedBytes.equals(expectedBytes)
   }
 
   const store: Store = {
     where: location,
     requireCredentials: () => withStoreErrors("can't log in", async () => void (await client.config.credentials())),
     async put(key, body) {
-      const to = locate(key)
-      let failure: { readonly ofBody: unknown } | undefined
+      const to = toBucketAndKey(key)
+      let bodyFailure: { readonly ofBody: unknown } | undefined
       const { stream, soFar } = createMeasuredStream(
         (async function* () {
           try {
             yield* body
           } catch (ofBody) {
-            failure = { ofBody }
+            bodyFailure = { ofBody }
             throw ofBody
           }
         })(),
       )
-      const createParams = buildS3CreateParams(options, now())
+      const createParams = buildS3CreateParams(options, getNow())
       try {
         await uploadS3Object(
           { sdk, client, to, creation: createParams, limits: options.limits ?? defaultS3UploadLimits },
@@ -114,46 +114,46 @@ export async function createS3Store(
         }
         return soFar()
       } catch (error) {
-        if (failure !== undefined) throw failure.ofBody
-        throw s3Error(await errorContext(), `can't write ${key}`, error)
+        if (bodyFailure !== undefined) throw bodyFailure.ofBody
+        throw s3Error(await buildErrorContext(), `can't write ${key}`, error)
       }
     },
     async get(key, range) {
-      const source = locate(key)
+      const objectLocation = toBucketAndKey(key)
       const getObject = (headers: { readonly Range?: string; readonly IfMatch?: string }) =>
-        client.send(new sdk.GetObjectCommand({ ...source, ...headers }))
+        client.send(new sdk.GetObjectCommand({ ...objectLocation, ...headers }))
       return await openResumableS3Body(range, getObject, work => withStoreErrors(`can't read ${key}`, work))
     },
     async *list(prefix) {
-      const objects = listS3Objects(sdk, client, { Bucket, Prefix: folder + prefix })
+      const objects = listS3Objects(sdk, client, { Bucket, Prefix: keyPrefix + prefix })
       for await (const { Key, Size, LastModified, StorageClass } of wrapListing("can't list", objects)) {
         if (Key === undefined || Size === undefined || LastModified === undefined || Key.endsWith('/')) continue
-        const entry = { key: Key.slice(folder.length), bytes: Size, modifiedAt: LastModified }
-        yield isArchiveStorageClass(StorageClass) ? { ...entry, isInArchive: true } : entry
+        const listedObject = { key: Key.slice(keyPrefix.length), bytes: Size, modifiedAt: LastModified }
+        yield isArchiveStorageClass(StorageClass) ? { ...listedObject, isInArchive: true } : listedObject
       }
     },
     async delete(keys) {
-      for (let offset = 0; offset < keys.length; offset += 1000) {
-        const batch = keys.slice(offset, offset + 1000).map(key => locate(key).Key)
-        await withStoreErrors("can't remove", () => deleteS3Objects(sdk, client, options, batch))
+      for (let batchStart = 0; batchStart < keys.length; batchStart += 1000) {
+        const keyBatch = keys.slice(batchStart, batchStart + 1000).map(key => toBucketAndKey(key).Key)
+        await withStoreErrors("can't remove", () => deleteS3Objects(sdk, client, options, keyBatch))
       }
     },
     async createExclusive(key, bytes) {
-      const to = locate(key)
-      const createParams = buildS3CreateParams(options, now())
+      const to = toBucketAndKey(key)
+      const createParams = buildS3CreateParams(options, getNow())
       const isThere = async () => {
-        for await (const entry of store.list(key)) return entry.key === key
+        for await (const listedObject of store.list(key)) return listedObject.key === key
         return false
       }
-      const isOurs = () => hasContent(key, bytes)
-      const object = { to, creation: createParams, bytes, isThere, isOurs }
-      return await withStoreErrors(`can't create ${key}`, () => createS3ObjectExclusively(sdk, client, object))
+      const isOurs = () => objectHasBytes(key, bytes)
+      const createOptions = { to, creation: createParams, bytes, isThere, isOurs }
+      return await withStoreErrors(`can't create ${key}`, () => createS3ObjectExclusively(sdk, client, createOptions))
     },
     async keptUntil(key) {
       const lockStatus = await withStoreErrors(`can't look at ${key}`, () =>
-        getS3ObjectLock(sdk, client, options, locate(key).Key),
+        getS3ObjectLock(sdk, client, options, toBucketAndKey(key).Key),
       )
-      return lockStatus instanceof Date && lockStatus <= now() ? undefined : lockStatus
+      return lockStatus instanceof Date && lockStatus <= getNow() ? undefined : lockStatus
     },
     async staysAfterRemoval() {
       try {
@@ -168,16 +168,16 @@ export async function createS3Store(
         return { isCertain: true, message }
       } catch (error) {
         if (!isS3AccessDenied(error) && !isS3NotImplemented(error))
-          throw s3Error(await errorContext(), "can't ask whether the bucket keeps versions", error)
+          throw s3Error(await buildErrorContext(), "can't ask whether the bucket keeps versions", error)
         const message = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
         return { isCertain: false, message }
       }
     },
     async *unfinished(prefix) {
-      const uploads = listMultipartUploads(sdk, client, { Bucket, Prefix: folder + prefix })
+      const uploads = listMultipartUploads(sdk, client, { Bucket, Prefix: keyPrefix + prefix })
       for await (const { Key, UploadId, Initiated } of wrapListing("can't list unfinished uploads", uploads)) {
         if (Key === undefined || UploadId === undefined) continue
-        const key = Key.slice(folder.length)
+        const key = Key.slice(keyPrefix.length)
         const discard = async () => {
           const isAborted = await abortMultipartUpload(sdk, client, { Bucket, Key }, UploadId)
           if (!isAborted) throw new StoreError('other', location, `the unfinished upload of ${key} can't be removed`)
@@ -189,17 +189,17 @@ export async function createS3Store(
       }
     },
     async check() {
-      const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
+      const probeKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
       // Write the probe like a real object, since policies may demand encryption (logstash-output-s3#146), but without
       // a lock.
-      const createParams = buildS3CreateParams({ ...options, objectLock: undefined }, now())
-      const probe = { ...locate(key), ...createParams, Body: randomBytes(32) }
-      await withStoreErrors("can't write", () => client.send(new sdk.PutObjectCommand(probe)))
+      const createParams = buildS3CreateParams({ ...options, objectLock: undefined }, getNow())
+      const probeParams = { ...toBucketAndKey(probeKey), ...createParams, Body: randomBytes(32) }
+      await withStoreErrors("can't write", () => client.send(new sdk.PutObjectCommand(probeParams)))
       try {
-        if (!(await hasContent(key, probe.Body))) {
+        if (!(await objectHasBytes(probeKey, probeParams.Body))) {
           throw new StoreError('damaged', location, 'an object does not read back as written')
         }
-        const isExclusive = await withStoreErrors("can't write", () => supportsConditionalPut(sdk, client, probe))
+        const isExclusive = await withStoreErrors("can't write", () => supportsConditionalPut(sdk, client, probeParams))
         return isExclusive ? [] : [`${location} lets two writers overwrite the same object`]
       } catch (error) {
         if (!isObjectArchivedError(error)) throw error
@@ -208,7 +208,7 @@ export async function createS3Store(
           remedy,
         })
       } finally {
-        await store.delete([key])
+        await store.delete([probeKey])
       }
     },
   }

@@ -18,5 +18,5 @@ export async function findShrinkageSinceEarlierBackups(
   return findBackupShrinkage(backup.manifest, olderManifests, limits[backupShrinkCheckIdAndDefault.id])
 }
 
-export const formatShrinkWarning = (backup: string, { before, says }: BackupShrinkage): Suggestion =>
-  suggest`Backup ${backup} is far smaller than an earlier one: it has ${says}. See what is missing:  dcosctl backup diff ${before} ${backup}`
+export const formatShrinkWarning = (backupName: string, { before, says }: BackupShrinkage): Suggestion =>
+  suggest`Backup ${backupName} is far smaller than an earlier one: it has ${says}. See what is missing:  dcosctl backup diff ${before} ${backupName}`

@@ -9,12 +9,12 @@ export type BackupCountKind = 'znodes' | 'apps'
 /** Returns the numbers of znodes and apps in a backup, as far as its manifest records them. */
 export const getBackupZnodeAndAppCounts = (
   { objects }: Manifest,
-  useSnapshot = false,
+  useSnapshotCount = false,
 ): ReadonlyMap<BackupCountKind, number> =>
   new Map(
     objects.flatMap(({ content }): readonly (readonly [BackupCountKind, number])[] => {
       if (content.kind === 'zookeeper-files')
-        return [['znodes', (useSnapshot ? undefined : content.znodes) ?? content.znodesInSnapshot]]
+        return [['znodes', (useSnapshotCount ? undefined : content.znodes) ?? content.znodesInSnapshot]]
       if (content.kind === 'zookeeper-znodes') return [['znodes', content.znodes]]
       return content.kind === 'marathon-groups' && content.apps !== undefined ? [['apps', content.apps]] : []
     }),
@@ -42,17 +42,17 @@ export interface BackupShrinkage {
 export function findBackupShrinkage(
   manifest: Manifest,
   olderManifests: readonly Manifest[],
-  limit = backupShrinkCheckIdAndDefault.usual,
+  limitPercent = backupShrinkCheckIdAndDefault.usual,
 ): readonly BackupShrinkage[] {
   // Without a quorum no server counts the znodes, so only the snapshots can be compared.
-  const useSnapshot = manifest.objects.some(
+  const useSnapshotCount = manifest.objects.some(
     ({ content }) => content.kind === 'zookeeper-files' && content.atRest === true && content.znodes === undefined,
   )
-  return [...getBackupZnodeAndAppCounts(manifest)].flatMap(([figure, count]) => {
-    const baseline = olderManifests.find(candidate => getBackupZnodeAndAppCounts(candidate).has(figure))
-    const oldCount = (baseline && getBackupZnodeAndAppCounts(baseline, useSnapshot).get(figure)) ?? 0
-    if (!baseline || !exceedsShrinkLimit(count, oldCount, limit)) return []
-    return { figure, before: baseline.backup, says: `${count} ${figure}, ${oldCount} in ${baseline.backup}` }
+  return [...getBackupZnodeAndAppCounts(manifest)].flatMap(([figure, newCount]) => {
+    const baseline = olderManifests.find(olderManifest => getBackupZnodeAndAppCounts(olderManifest).has(figure))
+    const oldCount = (baseline && getBackupZnodeAndAppCounts(baseline, useSnapshotCount).get(figure)) ?? 0
+    if (!baseline || !exceedsShrinkLimit(newCount, oldCount, limitPercent)) return []
+    return { figure, before: baseline.backup, says: `${newCount} ${figure}, ${oldCount} in ${baseline.backup}` }
   })
 }
 

@@ -25,29 +25,29 @@ export type SignatureStatus =
 
 /** Parses a line of an `allowed_signers` or `.pub` file. @throws Error that says what is wrong */
 export function parseSigner(line: string): TrustedSigner {
-  const [, prefix, base64, comment] = /^(.*?)\bssh-ed25519 ([A-Za-z0-9+/=]+)(?: (.*))?$/.exec(line.trim()) ?? []
+  const [, nameAndOptions, base64, comment] = /^(.*?)\bssh-ed25519 ([A-Za-z0-9+/=]+)(?: (.*))?$/.exec(line.trim()) ?? []
   if (base64 === undefined) throw new OperationError('holds no key of type ssh-ed25519')
   const publicKey = Buffer.from(base64, 'base64')
   parseEd25519PublicKey(publicKey)
-  const [name, options] = (prefix ?? '').trim().split(/ (.*)/)
-  if (options && options !== `namespaces="${namespace}"`)
-    throw new OperationError(`has options that dcosctl can't honour: ${options}`)
+  const [name, signerOptions] = (nameAndOptions ?? '').trim().split(/ (.*)/)
+  if (signerOptions && signerOptions !== `namespaces="${namespace}"`)
+    throw new OperationError(`has options that dcosctl can't honour: ${signerOptions}`)
   return { name: name || comment || sshKeyFingerprint(publicKey), publicKey }
 }
 
-export const createBackupSignature = (bytes: Uint8Array, key: PrivateSshKey): string =>
-  createSshSignature(bytes, namespace, key)
+export const createBackupSignature = (bytes: Uint8Array, signingKey: PrivateSshKey): string =>
+  createSshSignature(bytes, namespace, signingKey)
 
-/** Checks a signature against the trusted keys. @param text the signature, if there is one */
+/** Checks a signature against the trusted keys. @param signatureText the signature, if there is one */
 export function checkSignature(
-  bytes: Uint8Array,
-  text: string | undefined,
+  signedBytes: Uint8Array,
+  signatureText: string | undefined,
   signers: readonly TrustedSigner[],
 ): SignatureStatus {
-  if (text === undefined) return { by: 'nobody' }
+  if (signatureText === undefined) return { by: 'nobody' }
   let publicKey: Buffer
   try {
-    publicKey = verifySshSignature(bytes, namespace, text)
+    publicKey = verifySshSignature(signedBytes, namespace, signatureText)
   } catch (error) {
     return { by: 'bad-signature', why: error instanceof Error ? error.message : String(error) }
   }
@@ -65,13 +65,13 @@ export const maxSignatureBytes = 8 * 1024
  */
 export async function checkBackupSignature(
   store: Store,
-  cluster: string,
+  clusterName: string,
   manifest: Manifest,
   signers: readonly TrustedSigner[],
 ): Promise<SignatureStatus> {
-  const key = `${cluster}/${manifest.backup}/${signatureFileName}`
+  const signaturePath = `${clusterName}/${manifest.backup}/${signatureFileName}`
   try {
-    const text = (await readStreamToBuffer(await store.get(key), maxSignatureBytes)).toString('latin1')
+    const text = (await readStreamToBuffer(await store.get(signaturePath), maxSignatureBytes)).toString('latin1')
     return checkSignature(serializeManifest(manifest), text, signers)
   } catch (error) {
     if (isObjectNotFoundError(error)) return { by: 'nobody' }

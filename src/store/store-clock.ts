@@ -8,10 +8,10 @@ import { type Store, StoreError } from './store.ts'
  * time.
  */
 export async function readStoreClock(store: Store): Promise<Date | undefined> {
-  const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
+  const probeKey = `dcosctl-check-${randomBytes(6).toString('hex')}`
   try {
-    await store.put(key, bytesToStream(Buffer.from('clock\n')))
-    const [probeObject] = await Array.fromAsync(store.list(key)).finally(() => store.delete([key]))
+    await store.put(probeKey, bytesToStream(Buffer.from('clock\n')))
+    const [probeObject] = await Array.fromAsync(store.list(probeKey)).finally(() => store.delete([probeKey]))
     return probeObject?.modifiedAt
   } catch (error) {
     if (error instanceof StoreError) return undefined

@@ -26,8 +26,8 @@ export interface ListedObject {
   readonly isInArchive?: true
 }
 
-export const isArchiveStorageClass = (name: string | undefined): boolean =>
-  name === 'GLACIER' || name === 'DEEP_ARCHIVE'
+export const isArchiveStorageClass = (storageClass: string | undefined): boolean =>
+  storageClass === 'GLACIER' || storageClass === 'DEEP_ARCHIVE'
 
 /**
  * The date until which an object is locked. `held`: until a legal hold is lifted. `unknown`: we are not allowed to ask.
@@ -141,21 +141,21 @@ export const unfinishedFilePrefix = '.dcosctl-part-'
  * Refuses keys that not every store can hold. S3 takes 1024 bytes, prefix included.
  * @throws StoreError `bad-key`
  */
-export function assertValidStoreKey(location: string, key: string): void {
-  const reason = findKeyProblem(key)
-  if (reason !== undefined)
-    throw new StoreError('bad-key', location, `can't keep anything at ${JSON.stringify(key)}: ${reason}`)
+export function assertValidStoreKey(storeLocation: string, key: string): void {
+  const keyProblem = findKeyProblem(key)
+  if (keyProblem !== undefined)
+    throw new StoreError('bad-key', storeLocation, `can't keep anything at ${JSON.stringify(key)}: ${keyProblem}`)
 }
 
 function findKeyProblem(key: string): string | undefined {
   if (Buffer.byteLength(key) > 900) return 'longer than 900 bytes'
   if (!key.isWellFormed()) return 'not well-formed Unicode'
-  for (const part of key.split('/')) {
-    if (part === '') return 'a part of it is empty'
-    if (part === '.' || part === '..') return `"${part}" leads elsewhere`
-    if (Buffer.byteLength(part) > 200) return 'a part is longer than 200 bytes'
-    if (part.startsWith(unfinishedFilePrefix)) return `"${unfinishedFilePrefix}" marks unfinished files`
-    if (/\p{Cc}/u.test(part)) return 'it has control characters'
+  for (const keySegment of key.split('/')) {
+    if (keySegment === '') return 'a part of it is empty'
+    if (keySegment === '.' || keySegment === '..') return `"${keySegment}" leads elsewhere`
+    if (Buffer.byteLength(keySegment) > 200) return 'a part is longer than 200 bytes'
+    if (keySegment.startsWith(unfinishedFilePrefix)) return `"${unfinishedFilePrefix}" marks unfinished files`
+    if (/\p{Cc}/u.test(keySegment)) return 'it has control characters'
   }
   return undefined
 }

@@ -41,7 +41,7 @@ const maxRecordBytes = 16 * 1024
  */
 export async function writeVerificationRecord(
   store: Store,
-  cluster: string,
+  clusterName: string,
   verification: VerificationRecord,
   signingKey: PrivateSshKey | 'nobody',
 ): Promise<void> {
@@ -49,10 +49,10 @@ export async function writeVerificationRecord(
   const record = recordSchema.parse(verification)
   const signedRecord =
     signingKey === 'nobody' ? record : { ...record, signature: createBackupSignature(bytesOf(record), signingKey) }
-  await store.put(getVerificationRecordKey(cluster, verification.backup), bytesToStream(bytesOf(signedRecord)))
+  await store.put(getVerificationRecordKey(clusterName, verification.backup), bytesToStream(bytesOf(signedRecord)))
 }
 
-const bytesOf = (value: object): Buffer => Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`)
+const bytesOf = (record: object): Buffer => Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)
 
 /**
  * Returns a backup's verification record, or undefined if it was never verified or the record can't be read.
@@ -61,18 +61,18 @@ const bytesOf = (value: object): Buffer => Buffer.from(`${JSON.stringify(value, 
 export async function readVerificationRecord(
   store: Store,
   cluster: ClusterNameAndId,
-  backup: string,
+  backupName: string,
   signers: readonly TrustedSigner[],
 ): Promise<VerificationRecordWithSignature | undefined> {
   try {
-    const bytes = await readStreamToBuffer(
-      await store.get(getVerificationRecordKey(cluster.name, backup)),
+    const recordBytes = await readStreamToBuffer(
+      await store.get(getVerificationRecordKey(cluster.name, backupName)),
       maxRecordBytes,
     )
-    const parsed = signedRecordSchema.safeParse(JSON.parse(bytes.toString('utf8')))
-    if (!parsed.success || parsed.data.backup !== backup || parsed.data.clusterId !== cluster.id) return undefined
-    const { signature: text, ...record } = parsed.data
-    return { ...record, signed: checkSignature(bytesOf(record), text, signers) }
+    const parsed = signedRecordSchema.safeParse(JSON.parse(recordBytes.toString('utf8')))
+    if (!parsed.success || parsed.data.backup !== backupName || parsed.data.clusterId !== cluster.id) return undefined
+    const { signature: signatureText, ...record } = parsed.data
+    return { ...record, signed: checkSignature(bytesOf(record), signatureText, signers) }
   } catch (error) {
     if (
       isObjectNotFoundError(error) ||

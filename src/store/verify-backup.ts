@@ -68,30 +68,30 @@ export async function verifyBackupAgainstManifest(
   { level, progress }: VerifyOptions,
 ): Promise<IntegrityCheckResult> {
   const folder = `${clusterName}/${backup}/`
-  const result = await readManifest(store, clusterName, backup)
-  if (!('manifest' in result)) {
-    const fault = result.missing ? 'missing' : 'flipped'
-    const finding: DamagedObject = {
+  const manifestResult = await readManifest(store, clusterName, backup)
+  if (!('manifest' in manifestResult)) {
+    const fault = manifestResult.missing ? 'missing' : 'flipped'
+    const manifestFinding: DamagedObject = {
       object: manifestFileName,
       fault,
-      saw: result.problem,
+      saw: manifestResult.problem,
       wanted: 'a manifest with its own digest',
     }
-    return { backup, findings: [finding], objects: 0, bytes: 0 }
+    return { backup, findings: [manifestFinding], objects: 0, bytes: 0 }
   }
 
-  const { manifest } = result
+  const { manifest } = manifestResult
   const findings: DamagedObject[] = await checkUnlisted(store, folder, manifest)
   const total = manifest.objects.reduce((sum, { bytes }) => sum + bytes, 0)
   let doneBytes = 0
-  const queue = manifest.objects.values()
+  const objectQueue = manifest.objects.values()
   let hasFailed = false
   const reader = async () => {
-    for (const object of queue) {
+    for (const object of objectQueue) {
       if (hasFailed) return
       const decode = level === 'stored' ? undefined : (storedBytes: Bytes) => decoded(storedBytes, object, level)
-      const finding = await checkObject(store, folder, object, decode)
-      if (finding !== undefined) findings.push(finding)
+      const objectFinding = await checkObject(store, folder, object, decode)
+      if (objectFinding !== undefined) findings.push(objectFinding)
       doneBytes += object.bytes
       progress?.({ object: object.name, bytes: doneBytes, total })
     }
@@ -101,7 +101,7 @@ export async function verifyBackupAgainstManifest(
     throw error
   }
   const results = await Promise.allSettled(Array.from({ length: maxConcurrentReads }, () => reader().catch(stopOthers)))
-  for (const end of results) if (end.status === 'rejected') throw end.reason
+  for (const readerResult of results) if (readerResult.status === 'rejected') throw readerResult.reason
   findings.sort((a, b) => (a.object < b.object ? -1 : 1))
   return { backup, findings, manifest, objects: manifest.objects.length, bytes: total }
 }
@@ -131,20 +131,20 @@ async function checkUnlisted(store: Store, folder: string, manifest: Manifest): 
     const object = key.slice(folder.length)
     if (!named.has(object)) findings.push({ object, fault: 'surplus', saw: `${bytes} bytes`, wanted: 'nothing there' })
   }
-  const sums = formatChecksumsFile(manifest.objects)
-  const sumsObject = { name: checksumsFileName, bytes: Buffer.byteLength(sums), sha256: manifest.sums }
-  const finding = await checkObject(store, folder, sumsObject)
-  return finding === undefined ? findings : [...findings, finding]
+  const checksumsText = formatChecksumsFile(manifest.objects)
+  const checksumsObject = { name: checksumsFileName, bytes: Buffer.byteLength(checksumsText), sha256: manifest.sums }
+  const checksumsFinding = await checkObject(store, folder, checksumsObject)
+  return checksumsFinding === undefined ? findings : [...findings, checksumsFinding]
 }
 
 type Bytes = AsyncIterable<Uint8Array>
 
-/** Checks one object's size and digest. `decode` returns the reason if the object can't be decoded. */
+/** Checks one object's size and digest. `findDecodeProblem` returns the reason if the object can't be decoded. */
 async function checkObject(
   store: Store,
   folder: string,
   { name, bytes, sha256 }: Pick<BackupObject, 'name' | 'bytes' | 'sha256'>,
-  decode?: (storedBytes: Bytes) => Promise<string | WrongIdentityError | undefined>,
+  findDecodeProblem?: (storedBytes: Bytes) => Promise<string | WrongIdentityError | undefined>,
 ): Promise<DamagedObject | undefined> {
   let body: Bytes
   try {
@@ -154,9 +154,9 @@ async function checkObject(
     return { object: name, fault: 'missing', saw: 'nothing there', wanted: `${bytes} bytes` }
   }
   const { stream, soFar } = createMeasuredStream(body)
-  const openStream = keptOpen(stream)
-  const decodeProblem = await decode?.(openStream)
-  for await (const _ of openStream); // Read whatever decoding left, because the digest covers it too.
+  const keptOpenStream = keptOpen(stream)
+  const decodeProblem = await findDecodeProblem?.(keptOpenStream)
+  for await (const _ of keptOpenStream); // Read whatever decoding left, because the digest covers it too.
   const seen = soFar()
   if (seen.bytes < bytes) return sized('truncated')
   if (seen.bytes > bytes) return sized('flipped')

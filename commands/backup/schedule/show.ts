@@ -22,14 +22,14 @@ ${formatExitCodeHelp({ CHECK_FAILED: "nothing is scheduled, or you can't rely on
       '../../../src/schedule/show.ts'
     )
     const { warnOfInstalledKey } = await import('../../../src/schedule/state-home.ts')
-    const file = await loadConfig(flags)
+    const clusterFile = await loadConfig(flags)
     const now = new Date()
-    const report = await getScheduleReport(file, now)
+    const report = await getScheduleReport(clusterFile, now)
     this.printResult(formatScheduleReport(report, now))
-    const warning = await warnOfInstalledKey(file, process.env)
-    if (warning) this.printNote(warning)
-    const failure = scheduleProblemsError(report)
-    if (failure) this.showFailure(failure)
+    const keyWarning = await warnOfInstalledKey(clusterFile, process.env)
+    if (keyWarning) this.printNote(keyWarning)
+    const scheduleError = scheduleProblemsError(report)
+    if (scheduleError) this.showFailure(scheduleError)
     return report
   }
 }

@@ -54,16 +54,16 @@ const withSource = (from: string, results: readonly BackupCopyResult[]): readonl
 export async function copyNewBackup(
   ctx: ClusterContext,
   manifest: Manifest,
-  targets: readonly string[] = listStoreNames(ctx),
+  targetStores: readonly string[] = listStoreNames(ctx),
 ): Promise<readonly BackupCopyResult[]> {
   const sourceStore = getStoreName(ctx)
   const results: BackupCopyResult[] = []
-  for (const targetStore of targets.filter(name => name !== sourceStore)) {
-    const copyResults = await copySequentially(ctx, sourceStore, targetStore, [manifest])
+  for (const targetStore of targetStores.filter(storeName => storeName !== sourceStore)) {
+    const storeResults = await copySequentially(ctx, sourceStore, targetStore, [manifest])
     // Remember on this host that the target store has the backup. If that fails, the copy is still good.
-    if (!hasFailed(copyResults))
+    if (!hasFailed(storeResults))
       await recordWrittenBackup(getContextForStore(ctx, targetStore), manifest.backup).catch(() => undefined)
-    results.push(...copyResults)
+    results.push(...storeResults)
   }
   return results
 }
@@ -79,28 +79,28 @@ const hasFailed = (results: readonly BackupCopyResult[]): boolean => results.som
  */
 export async function copyMissedBackupsToMainStore(
   ctx: ClusterContext,
-  sources: readonly string[],
+  sourceStores: readonly string[],
   { plan = false, newBackup }: { readonly plan?: boolean; readonly newBackup?: string },
 ): Promise<readonly SourcedResult[]> {
-  if (sources.length === 0 || (await findLostBackup(ctx))?.isHidden === false) return []
-  const store = await ctx.store()
+  if (sourceStores.length === 0 || (await findLostBackup(ctx))?.isHidden === false) return []
+  const mainStore = await ctx.store()
   const { awaited } = await readWrittenBackupsStateFile(ctx)
   const { assessed } = await listBackupsInStore(ctx, mainStoreName)
   const newestGood = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
   const results: SourcedResult[] = []
-  const isWanted = async (candidate: AssessedBackup) =>
-    (!newestGood || compareBackupsOldestFirst(candidate, newestGood) > 0 || awaited.includes(candidate.backup)) &&
-    !results.some(({ backup, status }) => backup === candidate.backup && status !== 'failed') &&
-    !(await wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, candidate.backup))
-  let hasSeenAll = sources.length === listCopyStoreNames(ctx).length
-  for (const from of sources) {
+  const isWanted = async (sourceBackup: AssessedBackup) =>
+    (!newestGood || compareBackupsOldestFirst(sourceBackup, newestGood) > 0 || awaited.includes(sourceBackup.backup)) &&
+    !results.some(({ backup, status }) => backup === sourceBackup.backup && status !== 'failed') &&
+    !(await wasBackupRemovedOnPurpose(mainStore, ctx.file.cluster.name, sourceBackup.backup))
+  let hasListedAllStores = sourceStores.length === listCopyStoreNames(ctx).length
+  for (const from of sourceStores) {
     // Ignore the error here: the later copy to that store reports it.
     const source = await listBackupsInStore(ctx, from).catch(() => undefined)
     if (source)
       results.push(...withSource(from, await copyMissingToStore(ctx, source, mainStoreName, { from, plan }, isWanted)))
-    else hasSeenAll = false
+    else hasListedAllStores = false
   }
-  if (awaited.length > 0 && hasSeenAll && !plan && !hasFailed(results))
+  if (awaited.length > 0 && hasListedAllStores && !plan && !hasFailed(results))
     await updateWrittenBackupsStateFile(ctx, () => ({ awaited: [] }))
   return results
 }
@@ -129,28 +129,28 @@ export async function copyMissingBackups(
   const isChosen = flags.from !== undefined
   const lostBackups = isChosen ? [] : await findLostBackupOfEachStore(ctx)
   const results = isChosen ? [] : [...(await copyMissedBackupsToMainStore(ctx, listCopyStoreNames(ctx), { plan }))]
-  const source = await listBackupsInStore(ctx, from)
-  for (const targetStore of listStoreNames(ctx).filter(name => name !== from)) {
-    const copyResults = await copyMissingToStore(ctx, source, targetStore, { from, plan }).catch(error => [
+  const sourceListing = await listBackupsInStore(ctx, from)
+  for (const targetStore of listStoreNames(ctx).filter(storeName => storeName !== from)) {
+    const storeResults = await copyMissingToStore(ctx, sourceListing, targetStore, { from, plan }).catch(error => [
       toFailedCopyResult(targetStore, error),
     ])
-    if (isChosen && !plan && !hasFailed(copyResults)) await clearLostBackupRecord(getContextForStore(ctx, targetStore))
-    results.push(...withSource(from, copyResults))
+    if (isChosen && !plan && !hasFailed(storeResults)) await clearLostBackupRecord(getContextForStore(ctx, targetStore))
+    results.push(...withSource(from, storeResults))
   }
 
-  const losses = await describeLostBackupOfEachStore(ctx, lostBackups, ({ store, backup }) =>
+  const lossWarnings = await describeLostBackupOfEachStore(ctx, lostBackups, ({ store, backup }) =>
     results.some(result => result.to === store && result.backup === backup && result.status !== 'failed'),
   )
-  const lines = [
-    ...losses.flatMap(({ says, next }) => [...wrapReportLine(`Warning: ${says}`), ...formatBulletPoints(next)]),
+  const reportLines = [
+    ...lossWarnings.flatMap(({ says, next }) => [...wrapReportLine(`Warning: ${says}`), ...formatBulletPoints(next)]),
     ...results.flatMap(({ status, backup, to }) =>
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backup} to ${to}.`,
     ),
     ...(results.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
-    ...[...getProblemsByBackup(source)].flatMap(([backup, reason]) =>
-      wrapReportLine(`${backup} is not copied: ${reason}.`),
+    ...[...getProblemsByBackup(sourceListing)].flatMap(([unusableBackup, skipReason]) =>
+      wrapReportLine(`${unusableBackup} is not copied: ${skipReason}.`),
     ),
-    ...(source.assessed.some(({ signed }) => signed.by === 'nobody')
+    ...(sourceListing.assessed.some(({ signed }) => signed.by === 'nobody')
       ? wrapReportLine(
           suggestInStore(from, suggest`If they are yours, sign them:  dcosctl backup sign --all --reason '…'`),
         )
@@ -162,12 +162,12 @@ export async function copyMissingBackups(
     what.length === 0
       ? undefined
       : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, retryHint] })
-  return { text: quiet ? '' : lines.join('\n'), json: { from, backups: results }, error }
+  return { text: quiet ? '' : reportLines.join('\n'), json: { from, backups: results }, error }
 }
 
 /** Lists the backups in the named store. @throws StoreError */
-export const listBackupsInStore = async (ctx: ClusterContext, name: string | undefined): Promise<BackupListing> =>
-  (await getBackupCatalog(getContextForStore(ctx, name))).all()
+export const listBackupsInStore = async (ctx: ClusterContext, storeName: string | undefined): Promise<BackupListing> =>
+  (await getBackupCatalog(getContextForStore(ctx, storeName))).all()
 
 /** Returns the retention rules, or undefined if all backups are kept. */
 export const getRetentionRulesIfConfigured = (ctx: ClusterContext): PruneRules | undefined =>
@@ -182,34 +182,34 @@ const getProblemsByBackup = ({ assessed, damaged }: BackupListing): ReadonlyMap<
 
 async function copyMissingToStore(
   ctx: ClusterContext,
-  source: BackupListing,
+  sourceListing: BackupListing,
   to: string,
   { from, plan }: { readonly from: string; readonly plan: boolean },
-  isWanted: (backup: AssessedBackup) => Promise<boolean> = async () => true,
+  shouldCopyBackup: (backup: AssessedBackup) => Promise<boolean> = async () => true,
 ): Promise<readonly BackupCopyResult[]> {
   const target = await listBackupsInStore(ctx, to)
   const missingBackups: AssessedBackup[] = []
-  for (const candidate of findMissingBackups(source, target, getRetentionRulesIfConfigured(ctx), new Date()))
-    if (await isWanted(candidate)) missingBackups.push(candidate)
+  for (const missingBackup of findMissingBackups(sourceListing, target, getRetentionRulesIfConfigured(ctx), new Date()))
+    if (await shouldCopyBackup(missingBackup)) missingBackups.push(missingBackup)
   // Never overwrite a backup that can't be verified: only the operator may remove it.
-  const inTheWay = getProblemsByBackup(target)
+  const targetProblemByBackup = getProblemsByBackup(target)
   const blocked = missingBackups
-    .filter(({ backup }) => inTheWay.has(backup))
+    .filter(({ backup }) => targetProblemByBackup.has(backup))
     .map(
       ({ backup }): BackupCopyResult => ({
         to,
         backup,
         status: 'failed',
-        why: `the one that is there is ${inTheWay.get(backup)}`,
+        why: `the one that is there is ${targetProblemByBackup.get(backup)}`,
         remedy: suggest`replace it:  dcosctl backup remove ${backup} --store ${to} --reason '…' && dcosctl backup copy --from ${from}`,
       }),
     )
-  const toCopy = missingBackups.filter(({ backup }) => !inTheWay.has(backup))
+  const toCopy = missingBackups.filter(({ backup }) => !targetProblemByBackup.has(backup))
   if (plan) return [...blocked, ...toCopy.map(({ backup }): BackupCopyResult => ({ to, backup, status: 'planned' }))]
   // Copy the restore records first: a concurrent prune would delete a backup that arrives without its record.
-  const store = await getContextForStore(ctx, to).store()
-  for (const { backup, restoredAt } of [...findMissingRestoreRecords(source, target), ...toCopy])
-    if (restoredAt) await copyRestoreRecord(store, ctx.file.cluster.name, backup, restoredAt)
+  const targetStore = await getContextForStore(ctx, to).store()
+  for (const { backup, restoredAt } of [...findMissingRestoreRecords(sourceListing, target), ...toCopy])
+    if (restoredAt) await copyRestoreRecord(targetStore, ctx.file.cluster.name, backup, restoredAt)
   const manifests = toCopy.map(({ manifest }) => manifest)
   return [...blocked, ...(await copySequentially(ctx, from, to, manifests))]
 }
@@ -217,18 +217,18 @@ async function copyMissingToStore(
 /** Copies the backups one by one. Continues after a damaged backup, but stops if a store fails. */
 async function copySequentially(
   ctx: ClusterContext,
-  sourceName: string,
+  sourceStore: string,
   to: string,
   manifests: readonly Manifest[],
 ): Promise<readonly BackupCopyResult[]> {
   const results: BackupCopyResult[] = []
-  const line = createProgressLine(process.stderr)
+  const progressLine = createProgressLine(process.stderr)
   for (const manifest of manifests) {
     const { backup } = manifest
-    line.show(`Copying ${backup} to ${to} (${results.length + 1} of ${manifests.length})`)
+    progressLine.show(`Copying ${backup} to ${to} (${results.length + 1} of ${manifests.length})`)
     try {
       const stores = {
-        from: await getContextForStore(ctx, sourceName).store(),
+        from: await getContextForStore(ctx, sourceStore).store(),
         to: await getContextForStore(ctx, to).store(),
       }
       await copyBackup({ ...stores, cluster: ctx.file.cluster, signers: await ctx.signing.trusted() }, manifest)
@@ -236,27 +236,27 @@ async function copySequentially(
       results.push({ to, backup, status: 'copied' })
     } catch (error) {
       const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
-      const suggestion = isOfThisBackup
-        ? suggestInStore(sourceName, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
+      const verifyHint = isOfThisBackup
+        ? suggestInStore(sourceStore, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
         : undefined
-      results.push({ ...toFailedCopyResult(to, error, suggestion), backup })
+      results.push({ ...toFailedCopyResult(to, error, verifyHint), backup })
       if (!isOfThisBackup) break
       // Ignore a failure to record the damage: the failed copy is reported anyway.
-      await getContextForStore(ctx, sourceName)
+      await getContextForStore(ctx, sourceStore)
         .store()
         .then(store => verifyBackupToRecordDamage(ctx, store, backup))
         .catch(() => undefined)
     }
   }
-  line.close()
+  progressLine.close()
   return results
 }
 
-export const toFailedCopyResult = (to: string, error: unknown, fallback?: Suggestion): BackupCopyResult => ({
+export const toFailedCopyResult = (to: string, error: unknown, fallbackRemedy?: Suggestion): BackupCopyResult => ({
   to,
   status: 'failed',
   why: errorMessage(error),
-  remedy: findErrorSuggestion(error) ?? fallback,
+  remedy: findErrorSuggestion(error) ?? fallbackRemedy,
 })
 
 export function describeFailedCopies(results: readonly BackupCopyResult[]): {

@@ -47,7 +47,7 @@ type CopyState =
  */
 export async function buildBackupListReport(ctx: ClusterContext, only: string | undefined) {
   const store = await getContextForStore(ctx, only).store()
-  const [mainListing, running, ...otherStores] = await Promise.all([
+  const [mainListing, running, ...otherListings] = await Promise.all([
     listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreSuggestions(ctx, only, error))),
     fetchMasterDcosVersions(ctx.file),
     ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async name => ({
@@ -57,17 +57,17 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   ])
   const now = new Date()
   const backups = { ...mainListing, assessed: mainListing.assessed.map(backup => assessBackup(backup, { running })) }
-  const namesMissing = (source: BackupListing, target: BackupListing) =>
-    findMissingBackups(source, target, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
+  const listMissingNames = (sourceListing: BackupListing, target: BackupListing) =>
+    findMissingBackups(sourceListing, target, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
   const copies = await Promise.all(
-    otherStores.map(async ({ name, listing }): Promise<CopyState> => {
+    otherListings.map(async ({ name, listing }): Promise<CopyState> => {
       if (typeof listing === 'string') return { name, unknown: listing }
-      const onlyThere = namesMissing(listing, backups)
-      const isRemoved = await mapParallel(onlyThere, maxConcurrentStoreRequests, backup =>
+      const onlyThere = listMissingNames(listing, backups)
+      const isRemovedByIndex = await mapParallel(onlyThere, maxConcurrentStoreRequests, backup =>
         wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, backup),
       )
-      const removed = onlyThere.filter((_, index) => isRemoved[index])
-      return { name, backups: listing.assessed.length, missing: namesMissing(backups, listing), onlyThere, removed }
+      const removed = onlyThere.filter((_, index) => isRemovedByIndex[index])
+      return { name, backups: listing.assessed.length, missing: listMissingNames(backups, listing), onlyThere, removed }
     }),
   )
   const { assessed, archived, foreign, leftovers } = backups
@@ -86,8 +86,8 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     restorable: assessed.map(entry => ({ backup: entry.backup, ...backupAssessmentToJson(entry), lacks: entry.gaps })),
     copies,
   }
-  const undelete = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
-  const hintLines = undelete ? [undelete.says, ...formatBulletPoints([undelete.next])] : []
+  const undeleteHint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
+  const hintLines = undeleteHint ? [undeleteHint.says, ...formatBulletPoints([undeleteHint.next])] : []
   const text = [
     await whileSuggestingStore(toStoreFlag(only), () => formatBackupTable(backups, now)),
     ...hintLines,
@@ -96,24 +96,24 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   return { text, json, error: undefined }
 }
 
-function formatCopyState(copy: CopyState): readonly Suggestion[] {
-  const lines = (text: string) => wrapText(text, defaultWrapColumns, '  ')
-  if ('unknown' in copy) return lines(`Store ${copy.name} can't be read: ${copy.unknown}`)
-  const { name, backups, missing, onlyThere, removed } = copy
+function formatCopyState(copyState: CopyState): readonly Suggestion[] {
+  const wrapIndented = (sentence: string) => wrapText(sentence, defaultWrapColumns, '  ')
+  if ('unknown' in copyState) return wrapIndented(`Store ${copyState.name} can't be read: ${copyState.unknown}`)
+  const { name, backups, missing, onlyThere, removed } = copyState
   const missingInMain = onlyThere.filter(backup => !removed.includes(backup))
-  const formatMissing = (store: string, names: readonly string[], from?: string) =>
-    names.length === 0
+  const formatGapLines = (storeName: string, missingBackups: readonly string[], from?: string) =>
+    missingBackups.length === 0
       ? []
       : [
-          ...lines(`Store ${store} lacks a good copy of ${formatShortList(names)}`),
+          ...wrapIndented(`Store ${storeName} lacks a good copy of ${formatShortList(missingBackups)}`),
           prefixSuggestion('  ', suggest`fill the gap:  dcosctl backup copy ${toFlags({ from })}`),
         ]
   return [
     `Backups in store ${name}: ${backups}`,
-    ...formatMissing(name, missing),
-    ...formatMissing(mainStoreName, missingInMain, name),
+    ...formatGapLines(name, missing),
+    ...formatGapLines(mainStoreName, missingInMain, name),
     ...(removed.length > 0
-      ? lines(`Removed from ${mainStoreName}, but still in ${name}: ${formatShortList(removed)}`)
+      ? wrapIndented(`Removed from ${mainStoreName}, but still in ${name}: ${formatShortList(removed)}`)
       : []),
   ]
 }

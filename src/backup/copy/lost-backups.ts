@@ -43,14 +43,14 @@ export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string
   const store = await ctx.store()
   const { cluster } = ctx.file
   const hasBackup = (backup: string) => storeHasObject(store, getBackupFolder(cluster, backup) + manifestFileName)
-  const isRemoved = (backup: string) => wasBackupRemovedOnPurpose(store, cluster.name, backup)
+  const wasBackupRemoved = (backup: string) => wasBackupRemovedOnPurpose(store, cluster.name, backup)
   const storeRecord = (await readWrittenBackupsStateFile(ctx)).stores[store.where]
   const newestBackup = storeRecord?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
   if (newestBackup === undefined || (newestBackup === newBackup && !storeRecord?.lost)) return undefined
   const earlierLoss = storeRecord?.lost
   const isEarlierBack = earlierLoss !== undefined && (await hasBackup(earlierLoss))
-  if ((await hasBackup(newestBackup)) || (await isRemoved(newestBackup))) {
-    const isStillLost = earlierLoss !== undefined && !isEarlierBack && !(await isRemoved(earlierLoss))
+  if ((await hasBackup(newestBackup)) || (await wasBackupRemoved(newestBackup))) {
+    const isStillLost = earlierLoss !== undefined && !isEarlierBack && !(await wasBackupRemoved(earlierLoss))
     return isStillLost ? { backup: earlierLoss, isHidden: false } : undefined
   }
   const other = await findNewestCatalogEntry(await getBackupCatalog(ctx), newBackup)
@@ -69,21 +69,21 @@ export async function recordWrittenBackup(ctx: BackupStoreContext, backup: strin
   if (ctx.stateFolder === undefined) return
   const { where } = await ctx.store()
   const loss = await findLostBackup(ctx, backup)
-  const entry = { newest: backup, ...(loss && !loss.isHidden && { lost: loss.backup }) }
-  await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: entry } }))
+  const storeRecord = { newest: backup, ...(loss && !loss.isHidden && { lost: loss.backup }) }
+  await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: storeRecord } }))
 }
 
 /** Wraps the `take-backup` handler so that every run, including an upgrade, records the backup it wrote. */
 export const withRecordingOfWrittenBackup = (
-  takeBackup: ActionHandler<'take-backup'>,
+  takeBackupHandler: ActionHandler<'take-backup'>,
 ): ActionHandler<'take-backup'> => ({
-  ...takeBackup,
+  ...takeBackupHandler,
   async perform(action, ctx, stepContext) {
-    const result = await takeBackup.perform(action, ctx, stepContext)
+    const stepResult = await takeBackupHandler.perform(action, ctx, stepContext)
     await recordWrittenBackup(ctx, stepContext.run).catch(error =>
       stepContext.log(`not recorded on this host: ${errorMessage(error)}`, 'warning'),
     )
-    return result
+    return stepResult
   },
 })
 
@@ -103,40 +103,40 @@ export interface StoreProblem {
 
 /**
  * Describes a lost backup and suggests what to do.
- * @param isBeingFilled if true, only the suggestions about the cause are included
+ * @param isRefillingStore if true, only the suggestions about the cause are included
  */
 export async function describeLostBackup(
   ctx: BackupStoreContext,
   { backup, isHidden }: LostBackup,
-  isBeingFilled = false,
+  isRefillingStore = false,
 ): Promise<StoreProblem> {
   const store = await ctx.store()
-  const name = getStoreName(ctx)
-  const storeText = listCopyStoreNames(ctx).length > 0 ? `store ${name} (${store.where})` : store.where
-  const message = `Backup ${backup}, which this host wrote, is no longer in ${storeText}.`
+  const storeName = getStoreName(ctx)
+  const storeText = listCopyStoreNames(ctx).length > 0 ? `store ${storeName} (${store.where})` : store.where
+  const lossSentence = `Backup ${backup}, which this host wrote, is no longer in ${storeText}.`
   if (isHidden)
     return {
-      says: `${message} It was written while the store was away, and may be in the folder under the mount.`,
+      says: `${lossSentence} It was written while the store was away, and may be in the folder under the mount.`,
       next: [suggest`take a new backup:  dcosctl backup`],
     }
   const isDirectory = 'directory' in (getStoreSettings(ctx) ?? {})
   const undelete = await findVersionedBucketUndeleteHint(store)
-  const [otherStore] = listStoreNames(ctx).filter(candidate => candidate !== name)
-  const suggestions = [
+  const [otherStore] = listStoreNames(ctx).filter(otherName => otherName !== storeName)
+  const repairSuggestions = [
     ...(otherStore === undefined
       ? []
       : [suggest`if the store was emptied, fill it again:  dcosctl backup copy --from ${otherStore}`]),
     suggestInStore(
-      name,
+      storeName,
       suggest`if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`,
     ),
   ]
   return {
-    says: [message, ...(isDirectory ? ['Is it mounted?'] : []), ...(undelete ? [undelete.says] : [])].join(' '),
+    says: [lossSentence, ...(isDirectory ? ['Is it mounted?'] : []), ...(undelete ? [undelete.says] : [])].join(' '),
     next: [
       ...(isDirectory ? [suggest`if it is a share, mount it; see what is there now:  findmnt -T ${store.where}`] : []),
       ...(undelete ? [undelete.next] : []),
-      ...(isBeingFilled ? [] : suggestions),
+      ...(isRefillingStore ? [] : repairSuggestions),
     ],
   }
 }
@@ -148,22 +148,22 @@ interface FoundLoss extends LostBackup {
 /** Returns the lost backup of each store that has one. Stores that don't answer are skipped. */
 export async function findLostBackupOfEachStore(
   ctx: BackupStoreContext,
-  names = listStoreNames(ctx),
+  storeNames = listStoreNames(ctx),
 ): Promise<readonly FoundLoss[]> {
-  const losses = names.map(async store => {
+  const lossPromises = storeNames.map(async store => {
     const loss = await withStoreTimeLimit(findLostBackup(getContextForStore(ctx, store))).catch(() => undefined)
     return loss ? [{ ...loss, store }] : []
   })
-  return (await Promise.all(losses)).flat()
+  return (await Promise.all(lossPromises)).flat()
 }
 
 export async function describeLostBackupOfEachStore(
   ctx: BackupStoreContext,
   losses: readonly FoundLoss[],
-  isBeingFilled: (loss: FoundLoss) => boolean = () => false,
+  isRefillingStore: (loss: FoundLoss) => boolean = () => false,
 ): Promise<readonly StoreProblem[]> {
   const descriptions = losses.map(loss =>
-    withStoreTimeLimit(describeLostBackup(getContextForStore(ctx, loss.store), loss, isBeingFilled(loss))).catch(
+    withStoreTimeLimit(describeLostBackup(getContextForStore(ctx, loss.store), loss, isRefillingStore(loss))).catch(
       () => [],
     ),
   )

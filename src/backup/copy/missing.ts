@@ -5,26 +5,26 @@ import { compareBackupsOldestFirst } from '../../store/order.ts'
 import { decideRetention, type PruneRules } from '../prune/retention.ts'
 
 /**
- * Returns the backups that `source` has and `target` lacks, newest first. Skips backups that have a problem, are archived, or
- * would be deleted by the next prune of `target`.
+ * Returns the backups that `sourceListing` has and `targetListing` lacks, newest first. Skips backups that have a problem, are archived, or
+ * would be deleted by the next prune of `targetListing`.
  */
 export function findMissingBackups(
-  source: BackupListing,
-  target: BackupListing,
-  rules: PruneRules | undefined,
+  sourceListing: BackupListing,
+  targetListing: BackupListing,
+  pruneRules: PruneRules | undefined,
   now: Date,
 ): readonly AssessedBackup[] {
   // A backup that is only wrongly dated in the target has the same bytes, so it counts as present: nobody should remove
   // it to copy it again.
-  const intactBackups = target.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
-  const presentNames = new Set([...intactBackups, ...target.archived].map(entry => entry.backup))
-  const missingBackups = source.assessed.filter(
-    entry => !entry.problem && !presentNames.has(entry.backup) && !entry.hasArchivedObjects,
+  const intactBackups = targetListing.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
+  const presentNames = new Set([...intactBackups, ...targetListing.archived].map(targetBackup => targetBackup.backup))
+  const missingBackups = sourceListing.assessed.filter(
+    sourceBackup => !sourceBackup.problem && !presentNames.has(sourceBackup.backup) && !sourceBackup.hasArchivedObjects,
   )
-  const names = new Set(missingBackups.map(({ backup }) => backup))
-  const mergedBackups = [...target.assessed.filter(({ backup }) => !names.has(backup)), ...missingBackups]
-  return (rules ? keepAfterPruning(mergedBackups, rules, now) : mergedBackups)
-    .filter(({ backup }) => names.has(backup))
+  const missingNames = new Set(missingBackups.map(({ backup }) => backup))
+  const mergedBackups = [...targetListing.assessed.filter(({ backup }) => !missingNames.has(backup)), ...missingBackups]
+  return (pruneRules ? keepAfterPruning(mergedBackups, pruneRules, now) : mergedBackups)
+    .filter(({ backup }) => missingNames.has(backup))
     .toSorted(compareBackupsOldestFirst)
     .toReversed()
 }
@@ -43,14 +43,14 @@ function keepAfterPruning(backups: readonly AssessedBackup[], rules: PruneRules,
 
 /** Returns the backups in both stores that were used for a restore which `target` has no record of. */
 export function findMissingRestoreRecords(
-  source: BackupListing,
+  sourceListing: BackupListing,
   target: BackupListing,
 ): readonly { readonly backup: string; readonly restoredAt: Date }[] {
   const restoredAt = new Map(target.assessed.map(({ backup, restoredAt }) => [backup, restoredAt?.getTime() ?? 0]))
   const aDayMs = 86_400_000
-  return source.assessed.flatMap(({ backup, restoredAt: restored }) =>
-    restored && restored.getTime() > (restoredAt.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
-      ? { backup, restoredAt: restored }
+  return sourceListing.assessed.flatMap(({ backup, restoredAt: sourceRestoredAt }) =>
+    sourceRestoredAt && sourceRestoredAt.getTime() > (restoredAt.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
+      ? { backup, restoredAt: sourceRestoredAt }
       : [],
   )
 }

@@ -34,22 +34,22 @@ export async function planRemoveOrForgetLostBackup(
 }
 
 export const withRecordingOfBackupRemoval = (
-  remove: ActionHandler<'remove-named-backup'>,
+  removalHandler: ActionHandler<'remove-named-backup'>,
 ): ActionHandler<'remove-named-backup'> => ({
   async probe(action, ctx, stepContext) {
-    const probeResult = await remove.probe(action, ctx, stepContext)
+    const probeResult = await removalHandler.probe(action, ctx, stepContext)
     if (probeResult !== 'in-place') return probeResult
     const store = await openStoreNamedInPlan(ctx, action.store)
     return (await wasBackupRemovedOnPurpose(store, ctx.file.cluster.name, action.backup)) ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
-    const result = await remove.perform(action, ctx, stepContext)
+    const stepResult = await removalHandler.perform(action, ctx, stepContext)
     const store = await openStoreNamedInPlan(ctx, action.store)
     // Ignore a failure to write the record: credentials that may only delete must still work.
     await recordBackupRemoval(store, ctx.file.cluster.name, action.backup).catch(error =>
       stepContext.log(`the removal is not recorded, so a host may miss the backup: ${errorMessage(error)}`, 'warning'),
     )
-    return result
+    return stepResult
   },
 })

@@ -50,14 +50,14 @@ export async function inspectStores(ctx: BackupStoreContext): Promise<StoresOver
     ...listStoreNames(ctx).slice(1).map(probeStore),
   ])
   const best = copies.reduce((probe, rival) => (isNewer(newestIn(rival), newestIn(probe)) ? rival : probe), mainProbe)
-  const states = await Promise.all(
+  const storeStates = await Promise.all(
     [mainProbe, ...copies].map(probe => toStoreState(getContextForStore(ctx, probe.name), probe, best)),
   )
   // Another store provides `latest` only if the main store has a problem. Otherwise the newer backup was removed from
   // the main store on purpose.
-  const fallbackStore = best !== mainProbe && states[0]?.problem ? best.name : undefined
+  const fallbackStore = best !== mainProbe && storeStates[0]?.problem ? best.name : undefined
   return {
-    states: states.map(state => (state.name === fallbackStore ? { ...state, hasLatest: true } : state)),
+    states: storeStates.map(state => (state.name === fallbackStore ? { ...state, hasLatest: true } : state)),
     best: 'error' in best ? { unknown: errorMessage(best.error) } : best,
   }
 }
@@ -73,10 +73,10 @@ async function inspectStore(ctx: BackupStoreContext, name: string): Promise<Stor
 
 const newestIn = (probe: StoreProbe): AssessedBackup | undefined => ('error' in probe ? undefined : probe.newest)
 
-const isNewer = (candidate: AssessedBackup | undefined, baseline: AssessedBackup | undefined): boolean =>
-  candidate !== undefined &&
+const isNewer = (candidateBackup: AssessedBackup | undefined, baseline: AssessedBackup | undefined): boolean =>
+  candidateBackup !== undefined &&
   (baseline === undefined ||
-    (candidate.backup !== baseline.backup && compareBackupsOldestFirst(candidate, baseline) > 0))
+    (candidateBackup.backup !== baseline.backup && compareBackupsOldestFirst(candidateBackup, baseline) > 0))
 
 async function toStoreState(ctx: BackupStoreContext, probe: StoreProbe, best: StoreProbe): Promise<StoreHealthStatus> {
   const { name } = probe

@@ -46,13 +46,13 @@ export async function readWrittenBackupsStateFile(ctx: BackupStoreContext): Prom
 
 export async function updateWrittenBackupsStateFile(
   ctx: BackupStoreContext,
-  change: (oldState: WrittenBackups) => Partial<WrittenBackups>,
+  buildUpdate: (oldState: WrittenBackups) => Partial<WrittenBackups>,
 ): Promise<void> {
   if (ctx.stateFolder === undefined) return
-  const before = await readWrittenBackupsStateFile(ctx)
+  const previousState = await readWrittenBackupsStateFile(ctx)
   await mkdir(ctx.stateFolder, { recursive: true, mode: 0o700 })
-  const text = `${JSON.stringify({ ...before, ...change(before) }, undefined, 2)}\n`
-  await writeFileAtomically(join(ctx.stateFolder, fileName), text, 0o600)
+  const stateJson = `${JSON.stringify({ ...previousState, ...buildUpdate(previousState) }, undefined, 2)}\n`
+  await writeFileAtomically(join(ctx.stateFolder, fileName), stateJson, 0o600)
 }
 
 const maxAwaited = 1000

@@ -61,7 +61,7 @@ export async function planBackupByMethod(
   ctx: ClusterContext,
   options: BackupPlanOptions,
   flags: BackupMethodFlags,
-  operator: string,
+  operatorName: string,
   onWaiting: WaitingCallback = () => {},
 ): Promise<DcosPlan> {
   if (flags.way === 'stopped') assertClusterHasFeature(ctx.file, 'dcos', '--way stopped')
@@ -78,7 +78,7 @@ export async function planBackupByMethod(
   )
   if (flags.way === 'stopped') {
     if (quorum !== 'serves') throw quorumRequiredError('stopped', quorum)
-    const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, operator)] : []
+    const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, operatorName)] : []
     const facts = await discoverWhenHealthy(ctx, timing.cluster.within, onWaiting)
     const comparison = await compareMemberZnodeCounts(ctx, listMasterNames(ctx))
     if (!hasDivergedMembers(comparison)) return buildStopAndCopyBackupPlan(facts, { ...options, timing, accepted })
@@ -99,39 +99,39 @@ export async function planBackupByMethod(
       suggest`see why:  dcosctl status`,
     )
   if (method === 'api') throw quorumRequiredError(method, quorum)
-  return planAtRest(ctx, options, flags, operator, quorum)
+  return planAtRest(ctx, options, flags, operatorName, quorum)
 }
 
 async function planAtRest(
   ctx: ClusterContext,
   options: BackupPlanOptions,
   flags: BackupMethodFlags,
-  operator: string,
-  quorum: NoQuorum,
+  operatorName: string,
+  quorumStatus: NoQuorum,
 ): Promise<DcosPlan> {
   // The files are copied even if TLS keeps us from asking the servers, as after a certificate has expired.
   const tlsProblem =
-    quorum !== 'none' && isTlsRefused(quorum)
-      ? errorMessage(quorum.errors.find(error => !isTransientOutage(error)))
+    quorumStatus !== 'none' && isTlsRefused(quorumStatus)
+      ? errorMessage(quorumStatus.errors.find(error => !isTransientOutage(error)))
       : undefined
   // A master that is down explains the missing answer. Any other error, such as a refusal, leaves the quorum unknown.
-  if (quorum !== 'none' && tlsProblem === undefined && !quorum.errors.every(isTransientOutage))
-    throw quorumUnknownError(quorum)
+  if (quorumStatus !== 'none' && tlsProblem === undefined && !quorumStatus.errors.every(isTransientOutage))
+    throw quorumUnknownError(quorumStatus)
   const members = await readMemberZxidsFromDisk(ctx)
   if (!members.some(hasReadableMemberDisk)) {
-    const reasons = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
+    const diskProblems = members.map(member => (hasReadableMemberDisk(member) ? '' : `${member.name}: ${member.why}`))
     throw refusedError(
-      `${tlsProblem ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${reasons.join('; ')}.`,
+      `${tlsProblem ?? 'ZooKeeper has no quorum'}, and its files can't be read on any ${getMasterOrMemberNoun(ctx)}: ${diskProblems.join('; ')}.`,
       `make sure that you can reach a ${getMasterOrMemberNoun(ctx)} by SSH`,
       suggest`if the data is lost on all of them:  dcosctl restore latest --only zookeeper --plan`,
     )
   }
-  const noDisks = findWhyDisksCannotBeLocked(ctx)
-  const reason = `${tlsProblem ?? 'no ZooKeeper server that answers has a quorum'}, and ${noDisks}`
-  const lockFallback = noDisks === undefined ? undefined : ({ lockOn: 'nothing', reason } as const)
+  const diskLockProblem = findWhyDisksCannotBeLocked(ctx)
+  const reason = `${tlsProblem ?? 'no ZooKeeper server that answers has a quorum'}, and ${diskLockProblem}`
+  const lockFallback = diskLockProblem === undefined ? undefined : ({ lockOn: 'nothing', reason } as const)
   const accepted = lockFallback
     ? []
-    : await acceptMissingLock(ctx, flags, operator, tlsProblem === undefined ? quorum : 'none')
+    : await acceptMissingLock(ctx, flags, operatorName, tlsProblem === undefined ? quorumStatus : 'none')
   return buildNoQuorumBackupPlan(
     { cluster: ctx.file.cluster, members, kind: ctx.file.kind, tlsProblem },
     { ...options, accepted, lockFallback },
@@ -139,13 +139,13 @@ async function planAtRest(
   )
 }
 
-const quorumRequiredError = (method: string, quorum: NoQuorum): DcosctlError =>
-  quorum === 'none'
+const quorumRequiredError = (method: string, quorumStatus: NoQuorum): DcosctlError =>
+  quorumStatus === 'none'
     ? refusedError(
         `--way ${method} needs a ZooKeeper quorum, and there is none.`,
         suggest`back up the files on the disks instead:  dcosctl backup`,
       )
-    : quorumUnknownError(quorum)
+    : quorumUnknownError(quorumStatus)
 
 type NoQuorum = Exclude<QuorumStatus, 'serves'>
 
@@ -154,16 +154,16 @@ type NoQuorum = Exclude<QuorumStatus, 'serves'>
  * get a backup of its disks alone, without apps.
  */
 function quorumUnknownError({ errors }: Exclude<NoQuorum, 'none'>): DcosctlError {
-  const reasons = [...new Set(errors.map(errorMessage))].map(reason => reason.replace(/\.$/, ''))
+  const errorMessages = [...new Set(errors.map(errorMessage))].map(message => message.replace(/\.$/, ''))
   return refusedError(
-    `dcosctl can't find out whether ZooKeeper has a quorum: ${reasons.join('; ')}.`,
-    ...uniqueSuggestions(errors.flatMap(reason => findErrorSuggestion(reason) ?? [])),
+    `dcosctl can't find out whether ZooKeeper has a quorum: ${errorMessages.join('; ')}.`,
+    ...uniqueSuggestions(errors.flatMap(probeError => findErrorSuggestion(probeError) ?? [])),
   )
 }
 
-function acceptOutage({ accept, reason }: BackupMethodFlags, userName: string): AcceptedRisk {
+function acceptOutage({ accept, reason }: BackupMethodFlags, operatorName: string): AcceptedRisk {
   const risk = 'single-master-outage'
-  if (accept?.includes(risk) && reason) return { what: risk, by: userName, reason }
+  if (accept?.includes(risk) && reason) return { what: risk, by: operatorName, reason }
   throw refusedError(
     'There is only one master: while its ZooKeeper is stopped, the cluster has none.',
     suggest`take a backup without stopping anything:  dcosctl backup`,
@@ -179,16 +179,16 @@ function acceptOutage({ accept, reason }: BackupMethodFlags, userName: string): 
 async function acceptMissingLock(
   ctx: ClusterContext,
   { accept, reason }: BackupMethodFlags,
-  userName: string,
-  quorum: NoQuorum,
+  operatorName: string,
+  quorumStatus: NoQuorum,
 ): Promise<readonly AcceptedRisk[]> {
   const { masters, asked } = await readDiskLocks(ctx)
   if (asked.length >= getQuorumSize(masters)) {
-    if (quorum !== 'none') throw quorumUnknownError(quorum)
+    if (quorumStatus !== 'none') throw quorumUnknownError(quorumStatus)
     return []
   }
   const risk = 'no-majority-lock'
-  if (accept?.includes(risk) && reason) return [{ what: risk, by: userName, reason }]
+  if (accept?.includes(risk) && reason) return [{ what: risk, by: operatorName, reason }]
   throw refusedError(
     `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
     `make sure that you can reach another ${getMasterOrMemberNoun(ctx)} by SSH`,
@@ -203,22 +203,22 @@ async function acceptMissingLock(
  */
 async function chooseBackupLockFallback(
   ctx: ClusterContext,
-  method: 'files' | 'api',
+  backupMethod: 'files' | 'api',
   probeLock: LockProbe = findZookeeperLockProblem,
 ): Promise<BackupLockFallback | undefined> {
-  const refusal = await probeLock(ctx)
+  const lockError = await probeLock(ctx)
   // The run waits longer for a session, so an outage is no reason for another lock.
-  if (!isZookeeperRefusal(refusal)) return undefined
-  if (method === 'api' && refusal instanceof ZookeeperRefusedError)
-    throw refusedError(`ZooKeeper can't be read through its port: ${refusal.message}.`, refusal.remedy)
+  if (!isZookeeperRefusal(lockError)) return undefined
+  if (backupMethod === 'api' && lockError instanceof ZookeeperRefusedError)
+    throw refusedError(`ZooKeeper can't be read through its port: ${lockError.message}.`, lockError.remedy)
   const noDisks = findWhyDisksCannotBeLocked(ctx)
-  if (noDisks !== undefined) return { lockOn: 'nothing', reason: `${refusal.message}, and ${noDisks}` }
+  if (noDisks !== undefined) return { lockOn: 'nothing', reason: `${lockError.message}, and ${noDisks}` }
   const { masters, asked } = await readDiskLocks(ctx)
-  if (asked.length >= getQuorumSize(masters)) return { lockOn: 'disks', reason: refusal.message }
-  const noun = getMasterOrMemberNoun(ctx)
+  if (asked.length >= getQuorumSize(masters)) return { lockOn: 'disks', reason: lockError.message }
+  const memberNoun = getMasterOrMemberNoun(ctx)
   throw refusedError(
-    `The lock in ZooKeeper is refused (${refusal.message}), and ${asked.length} of ${masters} ${noun}s are too few for the lock on their disks.`,
-    `make sure that you can reach another ${noun} by SSH`,
-    ...omitFalse(findErrorSuggestion(refusal) ?? false),
+    `The lock in ZooKeeper is refused (${lockError.message}), and ${asked.length} of ${masters} ${memberNoun}s are too few for the lock on their disks.`,
+    `make sure that you can reach another ${memberNoun} by SSH`,
+    ...omitFalse(findErrorSuggestion(lockError) ?? false),
   )
 }

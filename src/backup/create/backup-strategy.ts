@@ -37,11 +37,11 @@ import type { GateTiming } from '../../plan/types.ts'
 interface BackupStrategy {
   /** The method of a backup without `--way`. */
   readonly defaultWay: OnlineBackupOptions['method']
-  /** Plans a backup that stops nothing. `leaders` limits and shows the wait for leaders other than ZooKeeper's. */
+  /** Plans a backup that stops nothing. `leaderWait` limits and shows the wait for leaders other than ZooKeeper's. */
   planOnline(
     ctx: ClusterContext,
-    options: OnlineBackupOptions,
-    leaders: { readonly timeoutSeconds: number; readonly onWaiting: WaitingCallback },
+    planOptions: OnlineBackupOptions,
+    leaderWait: { readonly timeoutSeconds: number; readonly onWaiting: WaitingCallback },
   ): Promise<DcosPlan>
   /** Returns the objects that show the present state, for a comparison with a backup. */
   listLiveObjects(ctx: ClusterContext): Promise<readonly PlannedBackupObject[]>
@@ -51,28 +51,28 @@ const getGateTiming = (ctx: ClusterContext): GateTiming => getGateTimeouts(ctx.f
 
 const dcosBackups: BackupStrategy = {
   defaultWay: 'files',
-  async planOnline(ctx, options, { timeoutSeconds, onWaiting }) {
+  async planOnline(ctx, planOptions, { timeoutSeconds, onWaiting }) {
     // If the leader just went down, the next one has to recover first.
-    const query = () => catchTransientOutage(planFromAvailableMasters(ctx, options))
-    const outcome = await pollUntil(
+    const attemptPlan = () => catchTransientOutage(planFromAvailableMasters(ctx, planOptions))
+    const pollOutcome = await pollUntil(
       timeoutSeconds,
-      query,
-      result => 'value' in result,
+      attemptPlan,
+      planAttempt => 'value' in planAttempt,
       (_, secondsLeft) => onWaiting('a Mesos leader and a Marathon leader', secondsLeft),
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
-    const lastOutcome = 'value' in outcome ? outcome : await query()
-    return 'value' in lastOutcome ? lastOutcome.value : planWithoutLeaders(ctx, options, lastOutcome.outage)
+    const lastOutcome = 'value' in pollOutcome ? pollOutcome : await attemptPlan()
+    return 'value' in lastOutcome ? lastOutcome.value : planWithoutLeaders(ctx, planOptions, lastOutcome.outage)
   },
   listLiveObjects: async ctx => planBackupObjects(await discoverCluster(ctx), 'files'),
 }
 
 const ensembleBackups: BackupStrategy = {
   defaultWay: 'files',
-  async planOnline(ctx, options) {
-    const facts = await discoverEnsembleFacts(ctx, options.method)
+  async planOnline(ctx, planOptions) {
+    const facts = await discoverEnsembleFacts(ctx, planOptions.method)
     const comparison = await compareAvailable(ctx, facts.unavailable)
-    return buildEnsembleBackupPlan(facts, { ...options, comparison }, getGateTiming(ctx))
+    return buildEnsembleBackupPlan(facts, { ...planOptions, comparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverEnsembleFacts(ctx, 'files')
@@ -85,10 +85,10 @@ const ensembleBackups: BackupStrategy = {
 
 const connectionStringBackups: BackupStrategy = {
   defaultWay: 'api',
-  async planOnline(ctx, options) {
+  async planOnline(ctx, planOptions) {
     const facts = await discoverConnectedServers(ctx)
     const comparison = await compareAvailable(ctx, facts.unavailable)
-    return buildConnectionStringBackupPlan(facts, { ...options, comparison }, getGateTiming(ctx))
+    return buildConnectionStringBackupPlan(facts, { ...planOptions, comparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverConnectedServers(ctx)

@@ -17,20 +17,20 @@ export async function planBackup(ctx: ClusterContext, flags: BackupMethodFlags =
   const store = await ctx.store()
   const { encryption = 'none' } = ctx.file
   const line = createProgressLine(process.stderr)
-  let lastSubject: string | undefined
-  const waiting: WaitingCallback = (subject, secondsLeft) => {
-    const text = `Waiting for ${subject} (at most ${formatDuration(secondsLeft)})`
-    if (flags.progress !== 'plain' && !flags.quiet) line.show(text)
-    if (flags.progress === 'plain' && subject !== lastSubject) writeStderr(`${text}\n`)
-    lastSubject = subject
+  let lastWaitSubject: string | undefined
+  const waiting: WaitingCallback = (waitSubject, secondsLeft) => {
+    const waitingText = `Waiting for ${waitSubject} (at most ${formatDuration(secondsLeft)})`
+    if (flags.progress !== 'plain' && !flags.quiet) line.show(waitingText)
+    if (flags.progress === 'plain' && waitSubject !== lastWaitSubject) writeStderr(`${waitingText}\n`)
+    lastWaitSubject = waitSubject
   }
   const plan = planBackupByMethod(ctx, { store: store.where, encryption, mayLack: true }, flags, whoami().user, waiting)
   const [backupPlan] = await Promise.all([plan, refuseWhileRecoveryIsUnfinished(ctx)]).finally(() => line.close())
   // Also in a scheduled backup: it is good, but a restore would be refused.
   const changedSettings = findChangedSettings(ctx)
   if (changedSettings) {
-    const warning = wrapText(`Warning: ${formatChangedSettings(changedSettings)}`, defaultWrapColumns)
-    writeStderr(`${[...warning, ...formatBulletPoints(changedSettings.suggestions)].join('\n')}\n`)
+    const warningLines = wrapText(`Warning: ${formatChangedSettings(changedSettings)}`, defaultWrapColumns)
+    writeStderr(`${[...warningLines, ...formatBulletPoints(changedSettings.suggestions)].join('\n')}\n`)
   }
   return addSigningKeyNoteToPlan(ctx, backupPlan)
 }

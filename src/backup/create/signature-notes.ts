@@ -16,7 +16,7 @@ async function signatureNote({ signing, file }: ClusterContext): Promise<string 
   if (ownKey.kind === 'unusable') return formatUnsignedWarning(ownKey)
   if (ownKey.kind === 'missing') return `The backup is signed with a new key, which is made at ${ownKey.path}.`
   const { publicKey, comment } = ownKey.key
-  if (file.signers.some(line => parseSigner(line).publicKey.equals(publicKey))) return undefined
+  if (file.signers.some(signerEntry => parseSigner(signerEntry).publicKey.equals(publicKey))) return undefined
   return `Other accounts and hosts do not trust this account's backups until the cluster file lists its key under \`signers\`: ${signerLine(comment, publicKey)}`
 }
 
@@ -24,7 +24,7 @@ const formatUnsignedWarning = ({ path, reason }: { readonly path: string; readon
   `The backup will not be signed: ${path}: ${reason}. To restore it, you will have to accept that.`
 
 /** Formats a key as a line of an `allowed_signers` file. */
-const signerLine = (owner: string, publicKey: Buffer): string => `${owner} ${formatSshPublicKey(publicKey)}`
+const signerLine = (keyOwner: string, publicKey: Buffer): string => `${keyOwner} ${formatSshPublicKey(publicKey)}`
 
 /**
  * Creates the signing key if there is none, and prints its fingerprint for the operator to keep.
@@ -33,21 +33,21 @@ const signerLine = (owner: string, publicKey: Buffer): string => `${owner} ${for
  */
 export async function ensureSigningKey(
   { signing, file }: ClusterContext,
-  notify: (text: string) => void,
+  notify: (notice: string) => void,
   { isQuiet = false }: { readonly isQuiet?: boolean } = {},
 ): Promise<void> {
-  const isFirst = (await signing.ownKey()).kind === 'missing'
+  const wasKeyMissing = (await signing.ownKey()).kind === 'missing'
   const ownKey = await signing.ownOrNewKey()
   if (ownKey.kind === 'unusable') return notify(`Warning: ${formatUnsignedWarning(ownKey)}`)
-  if (!isFirst || isQuiet) return
+  if (!wasKeyMissing || isQuiet) return
   const { publicKey, comment } = ownKey.key
-  const entry = `'${signerLine(comment, publicKey)}'`
-  const advice =
+  const signerEntry = `'${signerLine(comment, publicKey)}'`
+  const trustAdvice =
     file.signers.length > 0
-      ? `add this entry to \`signers\` in the cluster file:\n  ${entry}`
-      : `add this line to the cluster file:\n  signers: [${entry}]`
+      ? `add this entry to \`signers\` in the cluster file:\n  ${signerEntry}`
+      : `add this line to the cluster file:\n  signers: [${signerEntry}]`
   notify(`This account now has a key that signs its backups. Keep its fingerprint
 elsewhere. If this host is lost, it proves which backups are yours:
   ${sshKeyFingerprint(publicKey)}
-For others to trust them, ${advice}`)
+For others to trust them, ${trustAdvice}`)
 }

@@ -59,22 +59,22 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
       signedBy: ownKey.kind === 'usable' ? ownKey.key : 'nobody',
     })
     try {
-      let bytes = 0
-      const missingItems = [...absent]
-      for (const object of objects) {
-        const facts = await copyBackupObject(ctx, writer, object, { run, signal, log, mayLack })
-        if ('why' in facts) {
-          missingItems.push(facts)
-          log(`not included: ${facts.what}: ${facts.why}`, 'warning')
+      let totalBytes = 0
+      const absentComponents = [...absent]
+      for (const plannedObject of objects) {
+        const copyResult = await copyBackupObject(ctx, writer, plannedObject, { run, signal, log, mayLack })
+        if ('why' in copyResult) {
+          absentComponents.push(copyResult)
+          log(`not included: ${copyResult.what}: ${copyResult.why}`, 'warning')
           continue
         }
-        bytes += facts.bytes
-        log(`${facts.name}: ${formatBytes(facts.bytes)}`)
-        if (hasObjectKind(facts, 'zookeeper-znodes'))
-          for (const line of describeUnprovenZnodes(facts.content)) log(line, 'warning')
-        if (hasObjectKind(facts, 'replicated-logs'))
-          for (const line of describeReplicatedLogProblems({ objects: [facts] }))
-            log(toStoredSuggestion(line), 'warning')
+        totalBytes += copyResult.bytes
+        log(`${copyResult.name}: ${formatBytes(copyResult.bytes)}`)
+        if (hasObjectKind(copyResult, 'zookeeper-znodes'))
+          for (const znodeWarning of describeUnprovenZnodes(copyResult.content)) log(znodeWarning, 'warning')
+        if (hasObjectKind(copyResult, 'replicated-logs'))
+          for (const logWarning of describeReplicatedLogProblems({ objects: [copyResult] }))
+            log(toStoredSuggestion(logWarning), 'warning')
       }
       const finishedAt = (await getSkewCorrectedBackupTime(ctx)).toISOString()
       await writer.commit({
@@ -83,14 +83,14 @@ export const takeBackupHandler: ActionHandler<'take-backup'> = {
         finished: finishedAt,
         host: hostname(),
         way,
-        absent: way === 'api' ? [...missingItems, apiBackupLacksContainerAndTtlNote] : missingItems,
+        absent: way === 'api' ? [...absentComponents, apiBackupLacksContainerAndTtlNote] : absentComponents,
       })
       const signatureText =
         ownKey.kind === 'usable'
           ? `signed by ${sshKeyFingerprint(ownKey.key.publicKey)}`
           : `NOT SIGNED: ${ownKey.path}: ${ownKey.reason}`
-      const objectCount = objects.length - missingItems.length + absent.length
-      return `backup ${run}: ${objectCount} objects, ${formatBytes(bytes)}, ${signatureText}`
+      const objectCount = objects.length - absentComponents.length + absent.length
+      return `backup ${run}: ${objectCount} objects, ${formatBytes(totalBytes)}, ${signatureText}`
     } catch (error) {
       throw await discardAfterError(writer, error)
     }
@@ -102,10 +102,10 @@ async function discardAfterError(writer: BackupWriter, error: unknown): Promise<
   try {
     await writer.discard()
     return error
-  } catch (leftBehind) {
+  } catch (discardError) {
     if (error instanceof StepInDoubtError) return error
-    const message = `${errorMessage(error)} (and what was written could not be removed: ${errorMessage(leftBehind)})`
-    return new OperationError(message, { cause: error })
+    const combinedMessage = `${errorMessage(error)} (and what was written could not be removed: ${errorMessage(discardError)})`
+    return new OperationError(combinedMessage, { cause: error })
   }
 }
 
@@ -130,39 +130,39 @@ export async function copyBackupObject(
   object: PlannedBackupObject,
   { run, signal, log, mayLack }: Pick<StepContext, 'run' | 'signal' | 'log'> & { readonly mayLack: boolean },
 ): Promise<BackupObject | ComponentAbsentFromBackup> {
-  const { cluster: timing } = getGateTimeouts(ctx.file)
+  const { cluster: retryTiming } = getGateTimeouts(ctx.file)
   const sources = [object.from, ...(object.orElse ?? [])]
   let at = 0
-  let failures = 0
-  let unavailableSince: number | undefined
-  const hungOn = new Set<string>()
-  const startedAt = performance.now()
+  let failureCount = 0
+  let outageStartMs: number | undefined
+  const hungNodes = new Set<string>()
+  const copyStartMs = performance.now()
   for (;;) {
     signal.throwIfAborted()
     const from = sources[at] ?? object.from
-    let isOpen = false
+    let isSourceOpen = false
     try {
-      const orElse = sources.filter(candidate => candidate !== from)
+      const orElse = sources.filter(sourceNode => sourceNode !== from)
       const source = await openObjectSource(ctx, { ...object, from, orElse }, signal, run)
-      isOpen = true
-      unavailableSince = undefined
+      isSourceOpen = true
+      outageStartMs = undefined
       return await writer.object(getObjectName(object, source.from ?? from), source.plain, source.content)
     } catch (error) {
       if (signal.aborted || error instanceof StoreError) throw error
       if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {
-        hungOn.add(from)
-        if (hungOn.size === sources.length || performance.now() - startedAt > retryHungWithinMs)
+        hungNodes.add(from)
+        if (hungNodes.size === sources.length || performance.now() - copyStartMs > retryHungWithinMs)
           return omitOrThrow(object, error, mayLack)
       }
       at = (at + 1) % sources.length
-      if (isOpen || !isTransientOutage(error)) failures += 1
-      else unavailableSince ??= performance.now()
+      if (isSourceOpen || !isTransientOutage(error)) failureCount += 1
+      else outageStartMs ??= performance.now()
       // True if the sources are unavailable and each has been tried since the last wait.
-      const isRound = unavailableSince !== undefined && at === 0
-      const isLate = isRound && performance.now() - (unavailableSince ?? 0) >= timing.within * 1000
-      if (isLate || failures >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)
+      const hasTriedAllSources = outageStartMs !== undefined && at === 0
+      const isLate = hasTriedAllSources && performance.now() - (outageStartMs ?? 0) >= retryTiming.within * 1000
+      if (isLate || failureCount >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)
       log(`${object.name} is copied again${sources.length > 1 ? `, from ${sources[at]}` : ''}: ${errorMessage(error)}`)
-      if (isRound) await pause(timing.every * 1000, undefined, { signal })
+      if (hasTriedAllSources) await pause(retryTiming.every * 1000, undefined, { signal })
     }
   }
 }
@@ -171,11 +171,11 @@ export async function copyBackupObject(
 function omitOrThrow(
   { what, name, from }: PlannedBackupObject,
   error: unknown,
-  mayLack: boolean,
+  mayOmitObject: boolean,
 ): ComponentAbsentFromBackup {
-  if (what === 'node-files' && (mayLack || isTransientOutage(error)))
+  if (what === 'node-files' && (mayOmitObject || isTransientOutage(error)))
     return { what: `files of ${from}`, why: errorMessage(error) }
-  if (mayLack && backupObjectKinds.some(({ kind, place }) => kind === what && place))
+  if (mayOmitObject && backupObjectKinds.some(({ kind, place }) => kind === what && place))
     return { what: name, why: errorMessage(error) }
   throw error
 }

@@ -44,22 +44,22 @@ const maxShownResources = 20
  */
 export async function diffBackups(
   ctx: ClusterContext,
-  names: readonly [string, string],
+  sideNames: readonly [string, string],
   flags: DiffFlags,
-  output: Writable,
+  outputStream: Writable,
 ): Promise<DcosctlError | undefined> {
   if (flags.path !== undefined && !flags.path.startsWith('/'))
     throw usageError(`--path ${flags.path}: a path starts with /.`)
-  const { source: oldSource, ctx: beforeCtx } = await resolveDiffSource(ctx, names[0], flags)
-  const { source: newSource } = await resolveDiffSource(ctx, names[1], flags)
-  const line = createProgressLine(process.stderr)
+  const { source: oldSource, ctx: oldStoreCtx } = await resolveDiffSource(ctx, sideNames[0], flags)
+  const { source: newSource } = await resolveDiffSource(ctx, sideNames[1], flags)
+  const progressLine = createProgressLine(process.stderr)
   const hasDifferences = await withScratchFolder(estimateScratchBytes([oldSource, newSource]), async folder => {
-    const sides = await openBoth([oldSource, newSource], folder, line.show).finally(() => line.close())
-    return flags.json ? writeJson(sides, flags, output) : writeText(beforeCtx, sides, flags, output)
+    const sides = await openBoth([oldSource, newSource], folder, progressLine.show).finally(() => progressLine.close())
+    return flags.json ? writeJson(sides, flags, outputStream) : writeText(oldStoreCtx, sides, flags, outputStream)
   })
   if (!hasDifferences || !flags.exitCode) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: `${names[0]} and ${names[1]} differ.`,
+    what: `${sideNames[0]} and ${sideNames[1]} differ.`,
     state: 'Nothing was changed.',
   })
 }
@@ -87,19 +87,19 @@ type Sides = readonly [LoadedDiffSide, LoadedDiffSide]
 
 async function openBoth(
   sources: readonly [DiffSource, DiffSource],
-  folder: string,
-  log: (text: string) => void,
+  scratchFolder: string,
+  log: (progressText: string) => void,
 ): Promise<Sides> {
-  const places = [join(folder, 'before'), join(folder, 'after')] as const
-  for (const sideFolder of places) await mkdir(sideFolder, { mode: 0o700 })
-  return [await loadDiffSide(sources[0], places[0], log), await loadDiffSide(sources[1], places[1], log)]
+  const sideFolders = [join(scratchFolder, 'before'), join(scratchFolder, 'after')] as const
+  for (const sideFolder of sideFolders) await mkdir(sideFolder, { mode: 0o700 })
+  return [await loadDiffSide(sources[0], sideFolders[0], log), await loadDiffSide(sources[1], sideFolders[1], log)]
 }
 
 /** Yields the znodes that differ, or nothing if one side has no ZooKeeper files. */
 async function* znodeDifferences([oldSide, newSide]: Sides, path: string | undefined): AsyncGenerator<ZnodeDifference> {
   if (!oldSide.zookeeper || !newSide.zookeeper) return
-  const isWanted = path === undefined ? undefined : subtreeMatcher(path)
-  yield* diffDataTrees(oldSide.zookeeper.state, newSide.zookeeper.state, isWanted)
+  const isInSubtree = path === undefined ? undefined : subtreeMatcher(path)
+  yield* diffDataTrees(oldSide.zookeeper.state, newSide.zookeeper.state, isInSubtree)
 }
 
 const createSummary = (sides: Sides, { path, stat }: DiffFlags, maxExamples: number): ZnodeDiffSummary =>
@@ -111,48 +111,48 @@ const resourceChanges = ([oldSide, newSide]: Sides, { path }: DiffFlags): readon
 async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, output: Writable): Promise<boolean> {
   const { all, stat, path } = flags
   const [before, after] = sides
-  const summary = createSummary(sides, flags, all ? Number.POSITIVE_INFINITY : maxShownNames)
+  const znodeSummary = createSummary(sides, flags, all ? Number.POSITIVE_INFINITY : maxShownNames)
   const deleted = new Set<string>()
   for await (const difference of znodeDifferences(sides, path)) {
-    const isLost = summary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
-    if (isLost && deleted.size < maxShownNames) deleted.add(difference.path.split('/', 2).join('/'))
+    const isZnodeLost = znodeSummary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
+    if (isZnodeLost && deleted.size < maxShownNames) deleted.add(difference.path.split('/', 2).join('/'))
   }
   const changes = resourceChanges(sides, flags)
-  const text = formatDiffReport({
+  const reportText = formatDiffReport({
     before,
     after,
     changes,
     stat,
     hasResources: path === undefined,
-    groups: summary.groups,
-    separate: summary.separate,
+    groups: znodeSummary.groups,
+    separate: znodeSummary.separate,
     maxResources: all ? Number.POSITIVE_INFINITY : maxShownResources,
   })
-  await writeLines([text], output)
-  const intendedPath = path && summary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
-  if (intendedPath) {
-    const suggestion = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${intendedPath}`
-    writeStderr(`\n${wrapReportLine(suggestion).join('\n')}\n`)
+  await writeLines([reportText], output)
+  const pathWithoutChroot = path && znodeSummary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
+  if (pathWithoutChroot) {
+    const chrootHint = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${pathWithoutChroot}`
+    writeStderr(`\n${wrapReportLine(chrootHint).join('\n')}\n`)
   }
   const isWithCluster = after.name === live && before.name !== live
-  const undelete =
+  const restoreHint =
     isWithCluster && !flags.exitCode && (await suggestStepsAfterDiff(ctx, before.name, { deleted, changes }, flags))
-  if (undelete) writeStderr(`\n${suggestInStore(flags.store, undelete)}\n`)
-  return changes.length + summary.groups.length > 0
+  if (restoreHint) writeStderr(`\n${suggestInStore(flags.store, restoreHint)}\n`)
+  return changes.length + znodeSummary.groups.length > 0
 }
 
 /** Writes the two sides first, then each difference as it is found. */
-async function writeJson(sides: Sides, flags: DiffFlags, output: Writable): Promise<boolean> {
-  const changes = resourceChanges(sides, flags)
-  const summary = createSummary(sides, flags, 0)
+async function writeJson(sides: Sides, flags: DiffFlags, outputStream: Writable): Promise<boolean> {
+  const changedResources = resourceChanges(sides, flags)
+  const znodeSummary = createSummary(sides, flags, 0)
   async function* lines() {
     yield JSON.stringify(sidesJson(sides))
-    for (const change of changes) yield JSON.stringify(change)
-    for await (const difference of znodeDifferences(sides, flags.path))
-      if (summary.add(difference)) yield JSON.stringify(znodeJson(difference))
+    for (const resourceChange of changedResources) yield JSON.stringify(resourceChange)
+    for await (const znodeDifference of znodeDifferences(sides, flags.path))
+      if (znodeSummary.add(znodeDifference)) yield JSON.stringify(znodeJson(znodeDifference))
   }
-  await writeLines(lines(), output)
-  return changes.length + summary.groups.length > 0
+  await writeLines(lines(), outputStream)
+  return changedResources.length + znodeSummary.groups.length > 0
 }
 
 /** A line of `backup diff --json`. */
@@ -172,12 +172,12 @@ const sideJson = ({ name, zookeeper }: LoadedDiffSide) => ({
 })
 
 function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference) {
-  const summarize = (znode: ZnodeDifference['before']) => {
+  const summarizeZnode = (znode: ZnodeDifference['before']) => {
     if (!znode) return undefined
     const { bytes, version, mzxid, mtime } = znode
     return { bytes, version, mzxid: formatHex(mzxid), mtime }
   }
-  return { kind: 'znode', path, change, ephemeral, before: summarize(before), after: summarize(after) }
+  return { kind: 'znode', path, change, ephemeral, before: summarizeZnode(before), after: summarizeZnode(after) }
 }
 
 /** Matches the root znodes of services that delete their own znodes all the time. */
@@ -195,15 +195,15 @@ async function suggestStepsAfterDiff(
 ): Promise<string> {
   if (path !== undefined)
     return deleted.size > 0 ? '' : describeLastBackupsBeforeChange(ctx, backup, { path }, identity)
-  const lacksApps = changes.some(({ name, change }) => name.startsWith('/') && change === 'removed')
-  const lostTargets = [
+  const hasRemovedApps = changes.some(({ name, change }) => name.startsWith('/') && change === 'removed')
+  const restoreTargets = [
     ...[...deleted].filter(topPath => !serviceRootPattern.test(topPath)).map(topPath => `path:${topPath}`),
-    ...(lacksApps ? ['marathon'] : []),
+    ...(hasRemovedApps ? ['marathon'] : []),
   ]
-  if (lostTargets.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
-  const suggestions = lostTargets.map(
-    target =>
-      suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${target} ${toFlags({ 'age-identity': identity })}`,
+  if (restoreTargets.length === 0) return describeLastBackupsBeforeChange(ctx, backup, { group: '/' }, identity)
+  const suggestions = restoreTargets.map(
+    restoreTarget =>
+      suggest`unless it was meant to go, restore what is missing:  dcosctl restore ${backup} --only ${restoreTarget} ${toFlags({ 'age-identity': identity })}`,
   )
   return ['Try this:', ...formatBulletPoints(suggestions)].join('\n')
 }

@@ -73,15 +73,15 @@ export interface LoadedDiffSide extends Omit<DiffSource, 'objects' | 'versions'>
  */
 export async function loadDiffSide(
   source: DiffSource,
-  folder: string,
-  log: (text: string) => void,
+  scratchFolder: string,
+  showProgress: (progressText: string) => void,
 ): Promise<LoadedDiffSide> {
   let zookeeper: LoadedDiffSide['zookeeper']
   const resources: NamedResourcesOfOneKind[] = []
   for (const object of source.objects) {
-    log(`${source.name}: ${object.name}`)
+    showProgress(`${source.name}: ${object.name}`)
     try {
-      if (isZookeeperObjectKind(object.kind)) zookeeper ??= await openStateOfAnySource(object, folder)
+      if (isZookeeperObjectKind(object.kind)) zookeeper ??= await openStateOfAnySource(object, scratchFolder)
       else resources.push(...((await readers.get(object.kind)?.(await object.open())) ?? []))
     } catch (error) {
       throw damagedObjectError(source, object, error)
@@ -95,11 +95,11 @@ export async function loadDiffSide(
 /** The function that extracts resources from each kind of object. */
 const readers: ReadonlyMap<string, (stream: AsyncIterable<Uint8Array>) => Promise<readonly NamedResourcesOfOneKind[]>> =
   new Map([
-    ['replicated-logs', async plaintext => extractReplicatedLogAgents(await decodeLogArchive(plaintext))],
-    ['mesos-registry', async plaintext => parseMesosRegistryResources(await parseJsonStream(plaintext))],
-    ['mesos-flags', async plaintext => parseMesosFlagResources(await parseJsonStream(plaintext))],
-    ['marathon-groups', async plaintext => parseMarathonResources(await parseJsonStream(plaintext))],
-    ['metronome-jobs', async plaintext => parseMetronomeResources(await parseJsonStream(plaintext))],
+    ['replicated-logs', async archiveStream => extractReplicatedLogAgents(await decodeLogArchive(archiveStream))],
+    ['mesos-registry', async registryStream => parseMesosRegistryResources(await parseJsonStream(registryStream))],
+    ['mesos-flags', async flagsStream => parseMesosFlagResources(await parseJsonStream(flagsStream))],
+    ['marathon-groups', async groupsStream => parseMarathonResources(await parseJsonStream(groupsStream))],
+    ['metronome-jobs', async jobsStream => parseMetronomeResources(await parseJsonStream(jobsStream))],
   ])
 
 /** The kinds of objects that a comparison reads. */
@@ -107,8 +107,8 @@ export const comparedObjectKinds: readonly string[] = ['zookeeper-files', 'zooke
 
 /** Passes on errors from the store, a disk or a node unchanged. Any other error means that the object is damaged. */
 function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, error: unknown): unknown {
-  const isKnown = error instanceof StoreError || error instanceof DcosctlError || error instanceof NodeError
-  if (isKnown || (error instanceof Error && 'syscall' in error)) return error
+  const isKnownError = error instanceof StoreError || error instanceof DcosctlError || error instanceof NodeError
+  if (isKnownError || (error instanceof Error && 'syscall' in error)) return error
   return new DcosctlError('CHECK_FAILED', {
     what: `${object.name} of ${name} can't be read: ${errorMessage(error)}.`,
     state: 'Nothing was changed.',
@@ -120,34 +120,34 @@ function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, erro
   })
 }
 
-async function openStateOfAnySource(object: DiffSourceObject, folder: string): Promise<OpenedState> {
-  for (let sourcesLeft = object.sources ?? 1; ; sourcesLeft--) {
+async function openStateOfAnySource(sourceObject: DiffSourceObject, scratchFolder: string): Promise<OpenedState> {
+  for (let sourcesLeft = sourceObject.sources ?? 1; ; sourcesLeft--) {
     try {
-      if (object.kind === 'zookeeper-znodes') return await openStateOfApiCopy(object)
-      return await openState(object, await mkdtemp(join(folder, 'zookeeper-')))
+      if (sourceObject.kind === 'zookeeper-znodes') return await openStateOfApiCopy(sourceObject)
+      return await openState(sourceObject, await mkdtemp(join(scratchFolder, 'zookeeper-')))
     } catch (error) {
       if (sourcesLeft === 1 || !(error instanceof OperationError)) throw error
     }
   }
 }
 
-async function openState(object: DiffSourceObject, folder: string): Promise<OpenedState> {
-  const files = await unpackZookeeperFiles(await object.open(), folder)
-  const content = object.content()
-  if (content.kind !== 'zookeeper-files') throw new OperationError(`its content is ${content.kind}`)
-  const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: BigInt(content.fuzzEnd) })
-  if (inspection.claim === 'none') throw new OperationError(inspection.reason)
-  const { state, zxid, claim } = inspection
+async function openState(sourceObject: DiffSourceObject, scratchFolder: string): Promise<OpenedState> {
+  const zookeeperFiles = await unpackZookeeperFiles(await sourceObject.open(), scratchFolder)
+  const objectMetadata = sourceObject.content()
+  if (objectMetadata.kind !== 'zookeeper-files') throw new OperationError(`its content is ${objectMetadata.kind}`)
+  const rebuildResult = await rebuildAndVerifyZookeeperTree(zookeeperFiles, { fuzzEnd: BigInt(objectMetadata.fuzzEnd) })
+  if (rebuildResult.claim === 'none') throw new OperationError(rebuildResult.reason)
+  const { state, zxid, claim } = rebuildResult
   if (claim !== 'exact') throw new OperationError(`it is complete only up to ${formatHex(zxid)}`)
-  return { state, zxid, znodes: state.totals.znodes, serverVersion: content.serverVersion }
+  return { state, zxid, znodes: state.totals.znodes, serverVersion: objectMetadata.serverVersion }
 }
 
-async function openStateOfApiCopy(object: DiffSourceObject): Promise<OpenedState> {
-  const { files, zxid, znodes, claim } = await convertApiCopyToFiles(await object.open())
-  const content = object.content()
-  if (content.kind !== 'zookeeper-znodes') throw new OperationError(`its content is ${content.kind}`)
-  const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
-  if (inspection.claim === 'none') throw new OperationError(inspection.reason)
-  const { serverVersion } = content
-  return { state: inspection.state, zxid, znodes, serverVersion, ...(claim !== 'exact' && { isInexact: true }) }
+async function openStateOfApiCopy(sourceObject: DiffSourceObject): Promise<OpenedState> {
+  const { files, zxid, znodes, claim } = await convertApiCopyToFiles(await sourceObject.open())
+  const objectMetadata = sourceObject.content()
+  if (objectMetadata.kind !== 'zookeeper-znodes') throw new OperationError(`its content is ${objectMetadata.kind}`)
+  const rebuildResult = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
+  if (rebuildResult.claim === 'none') throw new OperationError(rebuildResult.reason)
+  const { serverVersion } = objectMetadata
+  return { state: rebuildResult.state, zxid, znodes, serverVersion, ...(claim !== 'exact' && { isInexact: true }) }
 }

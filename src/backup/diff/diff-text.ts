@@ -39,8 +39,8 @@ export function formatDiffReport(report: DiffReport): string {
   ].join('\n')
 }
 
-const describeSide = (label: string, { label: says, signature }: LoadedDiffSide): readonly string[] => [
-  `${label} ${says}`,
+const describeSide = (directionWord: string, { label: sideLabel, signature }: LoadedDiffSide): readonly string[] => [
+  `${directionWord} ${sideLabel}`,
   ...(signature === undefined ? [] : wrapText(signature, defaultWrapColumns - 5).map(line => `     ${line}`)),
 ]
 
@@ -54,21 +54,21 @@ const changedResources = ({ changes, maxResources, before }: DiffReport): readon
     : formatResourceChanges(changes, maxResources)
 
 /** Formats the changes, grouped by kind, and shows a limited number of each kind. */
-export function formatResourceChanges(changes: readonly ResourceChange[], maxResources: number): readonly string[] {
-  return [...Map.groupBy(changes, ({ kind }) => kind)].flatMap(([kind, kindChanges]) => {
-    const hiddenCount = kindChanges.length - maxResources
+export function formatResourceChanges(changes: readonly ResourceChange[], maxShownPerKind: number): readonly string[] {
+  return [...Map.groupBy(changes, ({ kind }) => kind)].flatMap(([resourceKind, kindChanges]) => {
+    const hiddenCount = kindChanges.length - maxShownPerKind
     return [
-      `${kind}: ${formatChangeCounts(kindChanges)}`,
-      ...kindChanges.slice(0, maxResources).map(resourceLine),
+      `${resourceKind}: ${formatChangeCounts(kindChanges)}`,
+      ...kindChanges.slice(0, maxShownPerKind).map(resourceLine),
       ...(hiddenCount > 0 ? [`  … and ${hiddenCount} more:  --all`] : []),
     ]
   })
 }
 
 function formatChangeCounts(changes: readonly ResourceChange[]): string {
-  const countTexts = (['added', 'removed', 'changed'] as const).flatMap(change => {
-    const count = changes.filter(entry => entry.change === change).length
-    return count > 0 ? [`${count} ${change}`] : []
+  const countTexts = (['added', 'removed', 'changed'] as const).flatMap(changeKind => {
+    const count = changes.filter(resourceChange => resourceChange.change === changeKind).length
+    return count > 0 ? [`${count} ${changeKind}`] : []
   })
   return countTexts.join(', ')
 }
@@ -79,31 +79,31 @@ function resourceLine({ name, change, fields }: ResourceChange): string {
 }
 
 function formatFieldChange({ field, before, after }: FieldChange): string {
-  const values = before === undefined ? '' : `${before} → ${after}`
-  return [field, values].filter(part => part !== '').join(' ')
+  const transitionText = before === undefined ? '' : `${before} → ${after}`
+  return [field, transitionText].filter(part => part !== '').join(' ')
 }
 
 function zookeeperLines({ before, after, groups, separate, stat }: DiffReport): readonly string[] {
   const oldState = before.zookeeper
   const newState = after.zookeeper
   if (!oldState || !newState) return ['', 'ZooKeeper was not compared: one side has none of its files.']
-  const head = `ZooKeeper: ${formatHex(oldState.zxid)} to ${formatHex(newState.zxid)}, from ${oldState.znodes} to ${newState.znodes} znodes`
-  const separateLines = separate.map(
+  const headline = `ZooKeeper: ${formatHex(oldState.zxid)} to ${formatHex(newState.zxid)}, from ${oldState.znodes} to ${newState.znodes} znodes`
+  const routineChangeLines = separate.map(
     group => `Also ${formatSubtreeCounts(group)} in ${group.subtree}, where changes are normal.`,
   )
-  if (groups.length === 0) return ['', `${head}: no difference.`, ...separateLines]
-  const title = ['created', 'deleted', 'data', 'ACL', ...(stat ? ['stat'] : []), 'subtree']
-  const rows = groups.map(group => [
+  if (groups.length === 0) return ['', `${headline}: no difference.`, ...routineChangeLines]
+  const columnTitles = ['created', 'deleted', 'data', 'ACL', ...(stat ? ['stat'] : []), 'subtree']
+  const subtreeRows = groups.map(group => [
     ...[group.created, group.deleted, group.data, group.acl, ...(stat ? [group.stat] : [])].map(String),
     toPrintableLine(group.subtree),
   ])
   return [
     '',
-    head,
-    ...alignColumns([title, ...rows], title.length - 1),
+    headline,
+    ...alignColumns([columnTitles, ...subtreeRows], columnTitles.length - 1),
     '',
     ...groups.flatMap(formatSubtreeChanges),
-    ...separateLines,
+    ...routineChangeLines,
   ]
 }
 
@@ -125,14 +125,14 @@ function znodeLine({ path, change }: ZnodeDifference): string {
 }
 
 function formatSubtreeCounts({ created, deleted, data, acl, stat }: SubtreeChanges): string {
-  const counts = [
+  const labeledCounts = [
     [created, 'created'],
     [deleted, 'deleted'],
     [data, 'with other data'],
     [acl, 'with another ACL'],
     [stat, 'with another stat'],
   ] as const
-  return counts
+  return labeledCounts
     .filter(([count]) => count > 0)
     .map(([count, label]) => `${count} ${label}`)
     .join(', ')

@@ -30,29 +30,29 @@ export async function describeLastBackupsBeforeChange(
   ctx: ClusterContext,
   backup: string,
   target: ZnodePathOrAppGroup,
-  identity: string | undefined,
+  ageKeyPath: string | undefined,
 ): Promise<string> {
   const changes = new Map<string, string>()
   const startedAt = performance.now()
-  const withBackup = async (name: string, callback: (snapshot: LoadedDiffSide) => Promise<void>): Promise<void> => {
-    const source = await openBackupDiffSource(ctx, await ctx.store(), name, identity)
-    const objects = source.objects.filter(({ kind }) =>
+  const withBackup = async (name: string, onLoaded: (loadedSide: LoadedDiffSide) => Promise<void>): Promise<void> => {
+    const diffSource = await openBackupDiffSource(ctx, await ctx.store(), name, ageKeyPath)
+    const objects = diffSource.objects.filter(({ kind }) =>
       'path' in target ? isZookeeperObjectKind(kind) : kind === 'marathon-groups',
     )
-    await withScratchFolder(objects[0]?.plainBytes ?? 0, async folder =>
-      callback(await loadDiffSide({ ...source, objects }, folder, () => {})),
+    await withScratchFolder(objects[0]?.plainBytes ?? 0, async scratchFolder =>
+      onLoaded(await loadDiffSide({ ...diffSource, objects }, scratchFolder, () => {})),
     )
   }
-  const search = withBackup(backup, async laterSide => {
-    for await (const name of listOlderBackups(ctx, laterSide.name)) {
-      await withBackup(name, async earlierSide => {
-        for (const [subject, changeText] of await differences(earlierSide, laterSide, target))
-          if (!changes.has(subject)) changes.set(subject, `${subject}: ${name} (${changeText})`)
+  const searchPromise = withBackup(backup, async laterSide => {
+    for await (const olderBackup of listOlderBackups(ctx, laterSide.name)) {
+      await withBackup(olderBackup, async earlierSide => {
+        for (const [changedPath, changeText] of await differences(earlierSide, laterSide, target))
+          if (!changes.has(changedPath)) changes.set(changedPath, `${changedPath}: ${olderBackup} (${changeText})`)
       })
       if (changes.size >= ('path' in target ? 1 : maxShown) || performance.now() - startedAt > searchTimeoutMs) return
     }
   })
-  await withWaitIndicator('the backups before', backup, search).catch(() => undefined)
+  await withWaitIndicator('the backups before', backup, searchPromise).catch(() => undefined)
   const lines = formatBulletPoints([...changes.values()].slice(0, maxShown))
   return changes.size === 0
     ? ''
@@ -60,13 +60,13 @@ export async function describeLastBackupsBeforeChange(
 }
 
 /** Yields the older backups that have a trusted signature, newest first. */
-async function* listOlderBackups(ctx: ClusterContext, backup: string): AsyncGenerator<string> {
-  let count = 0
+async function* listOlderBackups(ctx: ClusterContext, referenceBackup: string): AsyncGenerator<string> {
+  let searchedCount = 0
   let isOlder = false
-  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
-    if (isOlder && entry.kind === 'whole' && entry.signed.by === 'trusted') yield entry.backup
-    if (isOlder && ++count === maxBackupsSearched) return
-    isOlder ||= entry.backup === backup
+  for await (const catalogEntry of (await getBackupCatalog(ctx)).newestFirst()) {
+    if (isOlder && catalogEntry.kind === 'whole' && catalogEntry.signed.by === 'trusted') yield catalogEntry.backup
+    if (isOlder && ++searchedCount === maxBackupsSearched) return
+    isOlder ||= catalogEntry.backup === referenceBackup
   }
 }
 

@@ -25,20 +25,20 @@ export async function openBackupDiffSource(
   ctx: ClusterContext,
   store: Store,
   backupName: string,
-  identity: string | undefined,
+  ageKeyPath: string | undefined,
 ): Promise<DiffSource> {
   const { cluster } = ctx.file
   const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, backupName))
   const name = manifest.backup
-  if (manifest.encryption !== 'none' && identity === undefined) {
+  if (manifest.encryption !== 'none' && ageKeyPath === undefined) {
     throw missingAgeKeyError(name)
   }
-  const signature = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
-  const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
+  const signatureStatus = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  const decrypt = ageKeyPath === undefined ? undefined : await loadAgeDecrypter(ageKeyPath)
   return {
     name,
     label: `${name}, taken ${manifest.finished}`,
-    signature: formatSignatureStatus(signature),
+    signature: formatSignatureStatus(signatureStatus),
     chroot: getBackupChroot(manifest),
     versions: versionsIn(manifest),
     objects: manifest.objects
@@ -56,8 +56,8 @@ export async function openBackupDiffSource(
 }
 
 function versionsIn({ objects }: Manifest): DiffSource['versions'] {
-  const getVersion = (kind: 'mesos-state' | 'marathon-info') =>
-    objects.find(object => hasObjectKind(object, kind))?.content.version
+  const getVersion = (objectKind: 'mesos-state' | 'marathon-info') =>
+    objects.find(object => hasObjectKind(object, objectKind))?.content.version
   return { Mesos: getVersion('mesos-state'), Marathon: getVersion('marathon-info') }
 }
 
@@ -66,40 +66,40 @@ function versionsIn({ objects }: Manifest): DiffSource['versions'] {
  * @throws DcosctlError REFUSED if the cluster can't be queried
  */
 export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSignal): Promise<DiffSource> {
-  const objects = (await getBackupStrategyForClusterKind(ctx).listLiveObjects(ctx)).filter(({ what }) =>
+  const plannedObjects = (await getBackupStrategyForClusterKind(ctx).listLiveObjects(ctx)).filter(({ what }) =>
     comparedObjectKinds.includes(what),
   )
-  const getSourceNode = (kind: string) => objects.find(object => object.what === kind)?.from
-  const mesos = getSourceNode('mesos-registry')
+  const getSourceNode = (objectKind: string) => plannedObjects.find(object => object.what === objectKind)?.from
+  const mesosNode = getSourceNode('mesos-registry')
   const marathon = getSourceNode('marathon-groups')
   return {
     name: 'live',
     label: `the cluster now, ${new Date().toISOString()}`,
     chroot: getChroot(ctx.file),
     versions: {
-      Mesos: mesos && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesos, 'mesos'))),
+      Mesos: mesosNode && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesosNode, 'mesos'))),
       Marathon: marathon && (await fetchMarathonInfo(createNodeServiceHttpClient(ctx, marathon, 'marathon'))).version,
     },
-    objects: objects.map(object => liveObject(ctx, object, signal)),
+    objects: plannedObjects.map(object => liveObject(ctx, object, signal)),
   }
 }
 
 /** A placeholder for the run id: a comparison is not a run, and keeps no copies on nodes. */
 const placeholderRunId = 'diff'
 
-function liveObject(ctx: ClusterContext, object: PlannedBackupObject, signal: AbortSignal): DiffSourceObject {
+function liveObject(ctx: ClusterContext, plannedObject: PlannedBackupObject, signal: AbortSignal): DiffSourceObject {
   let openedSource: Awaited<ReturnType<typeof openObjectSource>> | undefined
   return {
-    name: object.name,
-    sources: 1 + (object.orElse?.length ?? 0),
-    kind: object.what,
+    name: plannedObject.name,
+    sources: 1 + (plannedObject.orElse?.length ?? 0),
+    kind: plannedObject.what,
     plainBytes: undefined,
     content() {
       if (!openedSource) throw new Error('the content is known once it was read')
       return openedSource.content()
     },
     async open() {
-      openedSource = await openObjectSource(ctx, object, signal, placeholderRunId)
+      openedSource = await openObjectSource(ctx, plannedObject, signal, placeholderRunId)
       return openedSource.plain
     },
   }

@@ -18,7 +18,7 @@ export interface NamedResourcesOfOneKind {
   readonly kind: string
   readonly items: ReadonlyMap<string, unknown>
   /** Whether the values of a field may be shown, and not only its name. */
-  readonly isShown: (field: string) => boolean
+  readonly isShown: (fieldPath: string) => boolean
 }
 
 export interface FieldChange {
@@ -52,21 +52,21 @@ export function findResourceKindsOnOneSideOnly(
   oldGroups: readonly NamedResourcesOfOneKind[],
   newGroups: readonly NamedResourcesOfOneKind[],
 ): readonly string[] {
-  const kinds = (side: readonly NamedResourcesOfOneKind[]) => side.map(({ kind }) => kind)
-  const oldKinds = kinds(oldGroups)
-  const newKinds = kinds(newGroups)
+  const listKinds = (resourceGroups: readonly NamedResourcesOfOneKind[]) => resourceGroups.map(({ kind }) => kind)
+  const oldKinds = listKinds(oldGroups)
+  const newKinds = listKinds(newGroups)
   return [...oldKinds.filter(kind => !newKinds.includes(kind)), ...newKinds.filter(kind => !oldKinds.includes(kind))]
 }
 
 function diffKind(
-  { kind, items: oldItems, isShown }: NamedResourcesOfOneKind,
-  { items: newItems }: NamedResourcesOfOneKind,
+  { kind, items: oldResourceByName, isShown }: NamedResourcesOfOneKind,
+  { items: newResourceByName }: NamedResourcesOfOneKind,
 ): readonly ResourceChange[] {
-  const names = [...new Set([...oldItems.keys(), ...newItems.keys()])].sort()
-  return names.flatMap((name): readonly ResourceChange[] => {
-    if (!oldItems.has(name)) return [{ kind, name, change: 'added', fields: [] }]
-    if (!newItems.has(name)) return [{ kind, name, change: 'removed', fields: [] }]
-    const fields = diffFields(oldItems.get(name), newItems.get(name), '', isShown)
+  const resourceNames = [...new Set([...oldResourceByName.keys(), ...newResourceByName.keys()])].sort()
+  return resourceNames.flatMap((name): readonly ResourceChange[] => {
+    if (!oldResourceByName.has(name)) return [{ kind, name, change: 'added', fields: [] }]
+    if (!newResourceByName.has(name)) return [{ kind, name, change: 'removed', fields: [] }]
+    const fields = diffFields(oldResourceByName.get(name), newResourceByName.get(name), '', isShown)
     return fields.length > 0 ? [{ kind, name, change: 'changed', fields }] : []
   })
 }
@@ -83,7 +83,7 @@ function diffFields(
     return names.flatMap(name => diffFields(before[name], after[name], field === '' ? name : `${field}.${name}`, shown))
   }
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
-    return before.flatMap((item, index) => diffFields(item, after[index], `${field}[${index}]`, shown))
+    return before.flatMap((oldElement, index) => diffFields(oldElement, after[index], `${field}[${index}]`, shown))
   return [shown(field) ? { field, before: formatValue(before), after: formatValue(after) } : { field }]
 }
 
@@ -93,9 +93,9 @@ const formatValue = (value: unknown): string =>
 /** @param isShown whether the value of a field may be printed */
 const toResources = (
   kind: string,
-  items: Iterable<readonly [name: string, value: unknown]>,
+  resourceEntries: Iterable<readonly [name: string, value: unknown]>,
   isShown: NamedResourcesOfOneKind['isShown'] = () => true,
-): NamedResourcesOfOneKind => ({ kind, items: new Map(items), isShown })
+): NamedResourcesOfOneKind => ({ kind, items: new Map(resourceEntries), isShown })
 
 /** The fields whose values may be printed. Other fields may contain secrets, so we show only that they changed. */
 const plainFields = new Set([
@@ -114,64 +114,64 @@ export function parseMarathonResources(body: unknown): readonly NamedResourcesOf
   const appsAndPods = listAppsAndPods(marathonGroupSchema.parse(body))
   const listDefinitions = (kind: AppOrPodKind) =>
     appsAndPods
-      .filter(app => app.kind === kind)
+      .filter(appOrPod => appOrPod.kind === kind)
       .map(({ id, definition }) => [id, normalizeDefinition(kind, definition)] as const)
   return [
-    toResources('Marathon apps', listDefinitions('app'), field => plainFields.has(field)),
-    toResources('Marathon pods', listDefinitions('pod'), field => plainFields.has(field)),
+    toResources('Marathon apps', listDefinitions('app'), fieldPath => plainFields.has(fieldPath)),
+    toResources('Marathon pods', listDefinitions('pod'), fieldPath => plainFields.has(fieldPath)),
   ]
 }
 
 /** Extracts jobs from a response of Metronome's `/v1/jobs`. */
 export function parseMetronomeResources(body: unknown): readonly NamedResourcesOfOneKind[] {
-  const jobs = metronomeJobsSchema.parse(body).map(job => {
+  const jobEntries = metronomeJobsSchema.parse(body).map(job => {
     const schedules = Object.fromEntries(getJobSchedules(job))
     return [job.id, { ...getJobWithoutSchedulesAndRuns(job), schedules }] as const
   })
-  return [toResources('Metronome jobs', jobs, field => plainFields.has(field.replace(/^run\./, '')))]
+  return [toResources('Metronome jobs', jobEntries, fieldPath => plainFields.has(fieldPath.replace(/^run\./, '')))]
 }
 
 /** Extracts agents, quotas and so on from a response of the leading master's `/registrar(1)/registry`. */
 export function parseMesosRegistryResources(body: unknown): readonly NamedResourcesOfOneKind[] {
   const registry = mesosRegistrySchema.parse(body)
-  const agents = registry.slaves.slaves.map(
+  const agentEntries = registry.slaves.slaves.map(
     ({ info }) => [agentName(info.id.value, info.hostname), { attributes: info.attributes }] as const,
   )
-  const listIds = ({ slaves }: MesosRegistry['gone']) => slaves.map(({ id }) => [id.value, {}] as const)
-  const quotas = [...registry.quotas.map(({ info }) => info), ...registry.quota_configs].map(
+  const toAgentIdEntries = ({ slaves }: MesosRegistry['gone']) => slaves.map(({ id }) => [id.value, {}] as const)
+  const quotaEntries = [...registry.quotas.map(({ info }) => info), ...registry.quota_configs].map(
     quota => [quota.role, quota] as const,
   )
-  const weights = registry.weights.map(({ info }) => [info.role, { weight: info.weight }] as const)
-  const machines = registry.schedules.flatMap(({ windows }) => windows).flatMap(machinesOf)
-  const capabilities = registry.minimum_capabilities.map(({ capability }) => [capability, {}] as const)
+  const weightEntries = registry.weights.map(({ info }) => [info.role, { weight: info.weight }] as const)
+  const maintenanceEntries = registry.schedules.flatMap(({ windows }) => windows).flatMap(machinesOf)
+  const capabilityEntries = registry.minimum_capabilities.map(({ capability }) => [capability, {}] as const)
   return [
-    toResources('Mesos agents', agents),
-    toResources('Unreachable agents', listIds(registry.unreachable)),
-    toResources('Agents marked gone', listIds(registry.gone)),
-    toResources('Quotas', quotas),
-    toResources('Weights', weights),
-    toResources('Machines under maintenance', machines),
-    toResources('Minimum capabilities', capabilities),
+    toResources('Mesos agents', agentEntries),
+    toResources('Unreachable agents', toAgentIdEntries(registry.unreachable)),
+    toResources('Agents marked gone', toAgentIdEntries(registry.gone)),
+    toResources('Quotas', quotaEntries),
+    toResources('Weights', weightEntries),
+    toResources('Machines under maintenance', maintenanceEntries),
+    toResources('Minimum capabilities', capabilityEntries),
   ]
 }
 
 function machinesOf({ machine_ids, unavailability }: MesosRegistry['schedules'][number]['windows'][number]) {
   const { start, duration } = unavailability
-  const window = {
+  const maintenanceWindow = {
     from: new Date(Number(start.nanoseconds / 1_000_000n)).toISOString(),
     ...(duration ? { for: formatDuration(Number(duration.nanoseconds) / 1e9) } : {}),
   }
-  return machine_ids.map(({ hostname, ip }) => [hostname || ip, window] as const)
+  return machine_ids.map(({ hostname, ip }) => [hostname || ip, maintenanceWindow] as const)
 }
 
 const agentName = (id: string, hostname: string): string => `${hostname} (${id})`
 
 export function extractReplicatedLogAgents(
-  verdicts: readonly ReplicatedLogCheckResult[],
+  logVerdicts: readonly ReplicatedLogCheckResult[],
 ): readonly NamedResourcesOfOneKind[] {
-  const agents = listAgentsInReplicatedLog('', verdicts).flatMap(({ agents }) => [...agents])
-  const items = agents.map(([id, hostname]) => [agentName(id, hostname), {}] as const)
-  return [toResources('Agents in the replicated log', items)]
+  const agents = listAgentsInReplicatedLog('', logVerdicts).flatMap(({ agents }) => [...agents])
+  const agentEntries = agents.map(([agentId, hostname]) => [agentName(agentId, hostname), {}] as const)
+  return [toResources('Agents in the replicated log', agentEntries)]
 }
 
 /**
@@ -187,17 +187,17 @@ export function parseMesosFlagResources(body: unknown): readonly NamedResourcesO
   const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(body)
   const items = new Map(
     Object.entries(flags)
-      .filter(([name]) => !flagsOfOneMaster.has(name))
+      .filter(([flagName]) => !flagsOfOneMaster.has(flagName))
       .map(([name, value]) => [name, secretFlags.test(name) ? { value } : value.replace(/\/\/[^/@]*@/, '//***@')]),
   )
   // Show the values of plain flags only. Secret flags were wrapped in an object above, and fields of objects are
   // hidden.
-  return [{ kind: 'Mesos flags', items, isShown: field => field === '' }]
+  return [{ kind: 'Mesos flags', items, isShown: fieldPath => fieldPath === '' }]
 }
 
 export function versionsToDiffableResources(
-  versions: Readonly<Record<string, string | undefined>>,
+  versionByProduct: Readonly<Record<string, string | undefined>>,
 ): readonly NamedResourcesOfOneKind[] {
-  const knownVersions = Object.entries(versions).filter(([, version]) => version !== undefined)
+  const knownVersions = Object.entries(versionByProduct).filter(([, version]) => version !== undefined)
   return knownVersions.length === 0 ? [] : [toResources('Versions', knownVersions)]
 }

@@ -41,12 +41,12 @@ export class ZnodeDiffSummary {
   /** Adds a difference to the summary. Returns false if it is ignored. */
   add(difference: ZnodeDifference): boolean {
     if (difference.change === 'stat' && !this.#options.stat) return false
-    const separateGroup = separateGroupOf(difference, this.#options)
-    const group = separateGroup
-      ? groupIn(this.#separate, separateGroup)
+    const separateGroupName = separateGroupOf(difference, this.#options)
+    const subtreeChanges = separateGroupName
+      ? groupIn(this.#separate, separateGroupName)
       : groupIn(this.#groups, subtreeOf(difference.path, this.#options.path))
-    count(group, difference)
-    if (group.first.length < this.#options.maxExamples) group.first.push(difference)
+    count(subtreeChanges, difference)
+    if (subtreeChanges.first.length < this.#options.maxExamples) subtreeChanges.first.push(difference)
     return true
   }
 
@@ -55,7 +55,7 @@ export class ZnodeDiffSummary {
   }
 
   get separate(): readonly SubtreeChanges[] {
-    return separateNames.flatMap(name => this.#separate.get(name) ?? [])
+    return separateNames.flatMap(groupName => this.#separate.get(groupName) ?? [])
   }
 }
 
@@ -77,14 +77,14 @@ function separateGroupOf(
 
 /** Returns the subtree that a path is grouped under: `/a` for `/a/b/c`, or `/a/b` if `rootPath` is `/a`. */
 function subtreeOf(path: string, rootPath: string | undefined): string {
-  const prefix = rootPath === undefined || rootPath === '/' ? '' : rootPath.replace(/\/+$/, '')
-  const end = path.indexOf('/', prefix.length + 1)
-  return end < 0 ? path : path.slice(0, end)
+  const rootPrefix = rootPath === undefined || rootPath === '/' ? '' : rootPath.replace(/\/+$/, '')
+  const nextSlashIndex = path.indexOf('/', rootPrefix.length + 1)
+  return nextSlashIndex < 0 ? path : path.slice(0, nextSlashIndex)
 }
 
-function count(group: SubtreeChanges, { change }: ZnodeDifference): void {
+function count(subtreeChanges: SubtreeChanges, { change }: ZnodeDifference): void {
   if (change === 'data and acl') {
-    group.data++
-    group.acl++
-  } else group[change]++
+    subtreeChanges.data++
+    subtreeChanges.acl++
+  } else subtreeChanges[change]++
 }

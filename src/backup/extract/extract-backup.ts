@@ -48,8 +48,8 @@ export async function extractBackup(store: Store, cluster: string, manifest: Man
   const decrypt = await loadDecrypter(backup, extractions, options.identity)
   const requiredBytes = extractions.reduce((sum, extraction) => sum + getMaxBytes(extraction), 0)
   const folder = await openTargetFolder(options.to, requiredBytes)
-  const assertAllFree = () => Promise.all(extractions.map(({ name }) => assertNameIsFree(folder, name)))
-  await assertAllFree()
+  const assertNamesAreFree = () => Promise.all(extractions.map(({ name }) => assertNameIsFree(folder, name)))
+  await assertNamesAreFree()
 
   const objects = await removeFolderAfter(await mkdtemp(join(folder, '.dcosctl-extract-')), async stagingDir => {
     const written = []
@@ -60,12 +60,12 @@ export async function extractBackup(store: Store, cluster: string, manifest: Man
       })
       written.push({ name: each.object.name, kind: each.object.content.kind, path: join(folder, each.name), ...counts })
     }
-    await assertAllFree()
+    await assertNamesAreFree()
     for (const [i, { name }] of extractions.entries()) await moveIntoPlace(join(stagingDir, String(i)), folder, name)
     return written
   })
 
-  const rows = objects.map(({ bytes, files }, i) => {
+  const tableRows = objects.map(({ bytes, files }, i) => {
     const { name, isUnpacked } = extractions[i] ?? {}
     return [formatBytes(bytes), String(files), `${name}${isUnpacked ? '/' : ''}`]
   })
@@ -73,7 +73,7 @@ export async function extractBackup(store: Store, cluster: string, manifest: Man
   const text = [
     ...wrapReportLine(`Extracted ${formatCount(objects.length, 'object')} of ${backup} into ${folder}`),
     '',
-    formatTable(['size', 'files', 'path'], rows, [11, 6], false),
+    formatTable(['size', 'files', 'path'], tableRows, [11, 6], false),
     ...(skipped.length === 0
       ? []
       : wrapReportLine(`Links and special files were left out: ${formatShortList(skipped)}. --no-unpack keeps them.`)),
@@ -84,9 +84,9 @@ export async function extractBackup(store: Store, cluster: string, manifest: Man
 async function loadDecrypter(
   backup: string,
   extractions: readonly Extraction[],
-  identity: string | undefined,
+  ageKeyPath: string | undefined,
 ): Promise<DecryptStream | undefined> {
-  if (identity !== undefined) return loadAgeDecrypter(identity)
+  if (ageKeyPath !== undefined) return loadAgeDecrypter(ageKeyPath)
   if (!extractions.some(({ object }) => object.name.endsWith('.age'))) return undefined
   throw missingAgeKeyError(backup)
 }
@@ -106,23 +106,23 @@ function getMaxBytes(extraction: Extraction): number {
 }
 
 async function writeObject(
-  plaintext: AsyncIterable<Uint8Array>,
+  plainStream: AsyncIterable<Uint8Array>,
   extraction: Extraction,
-  path: string,
+  targetPath: string,
 ): Promise<UnpackedTar> {
   if (extraction.isUnpacked)
-    return unpackTar(isGzipped(extraction) ? gunzip(plaintext, getMaxBytes(extraction)) : plaintext, path)
-  await writeFile(path, plaintext, { flag: 'wx', mode: privateFileMode })
+    return unpackTar(isGzipped(extraction) ? gunzip(plainStream, getMaxBytes(extraction)) : plainStream, targetPath)
+  await writeFile(targetPath, plainStream, { flag: 'wx', mode: privateFileMode })
   return { files: 1, bytes: extraction.object.plainBytes, skipped: [] }
 }
 
 /** Ends only after all of `gzipStream` was read, because its digests are compared at its end. */
 async function* gunzip(gzipStream: AsyncIterable<Uint8Array>, maxBytes: number): AsyncGenerator<Uint8Array> {
-  const stage = createGunzip()
-  const pipelineDone = pipeline(gzipStream, stage)
+  const decompressor = createGunzip()
+  const pipelineDone = pipeline(gzipStream, decompressor)
   pipelineDone.catch(() => {}) // The loop gets the error, and the promise is awaited below.
   let bytes = 0
-  for await (const chunk of stage) {
+  for await (const chunk of decompressor) {
     bytes += chunk.length
     if (bytes > maxBytes) throw new OperationError(`it unpacks to more than ${formatBytes(maxBytes)}`)
     yield chunk
@@ -155,8 +155,8 @@ const getShortName = (object: BackupObject): string =>
 
 /** Returns the folder that an archive is unpacked into. The installer of DC/OS wants `genconf` in its own folder. */
 function getUnpackedName(object: BackupObject): string {
-  const name = getPlainObjectName(object).replace(archiveSuffix, '')
-  return name === 'bootstrap/genconf' || name === 'etcd/etcd' ? basename(name) : name
+  const archiveStem = getPlainObjectName(object).replace(archiveSuffix, '')
+  return archiveStem === 'bootstrap/genconf' || archiveStem === 'etcd/etcd' ? basename(archiveStem) : archiveStem
 }
 
 function listNamesOf(object: BackupObject): readonly string[] {
@@ -169,9 +169,9 @@ function listNamesOf(object: BackupObject): readonly string[] {
  * Returns the objects that have one of these names, kinds or folders, or all if no name is given.
  * @throws DcosctlError USAGE for a name that matches none
  */
-export function selectObjects({ backup, objects }: Manifest, names: readonly string[]): readonly BackupObject[] {
-  const matches = (object: BackupObject, name: string) => listNamesOf(object).includes(name.replace(/\/$/, ''))
-  const unknownNames = names.filter(name => !objects.some(object => matches(object, name)))
+export function selectObjects({ backup, objects }: Manifest, wantedNames: readonly string[]): readonly BackupObject[] {
+  const matchesName = (object: BackupObject, name: string) => listNamesOf(object).includes(name.replace(/\/$/, ''))
+  const unknownNames = wantedNames.filter(wantedName => !objects.some(object => matchesName(object, wantedName)))
   if (unknownNames.length > 0)
     throw usageError(
       [
@@ -180,5 +180,5 @@ export function selectObjects({ backup, objects }: Manifest, names: readonly str
       ],
       suggest`see what it lacks, and why:  dcosctl backup show ${backup}`,
     )
-  return objects.filter(object => names.length === 0 || names.some(name => matches(object, name)))
+  return objects.filter(object => wantedNames.length === 0 || wantedNames.some(name => matchesName(object, name)))
 }

@@ -26,39 +26,39 @@ function assertSafeFolder(path: string, stats: Stats): void {
  */
 export async function openTargetFolder(to: string, requiredBytes: number): Promise<string> {
   if (!(await ignoreMissing(realpath(to)))) await mkdir(to, { recursive: true, mode: privateFolderMode })
-  const folder = await realpath(to)
-  assertSafeFolder(folder, await lstat(folder))
-  const { bavail, bsize } = await statfs(folder)
+  const resolvedFolder = await realpath(to)
+  assertSafeFolder(resolvedFolder, await lstat(resolvedFolder))
+  const { bavail, bsize } = await statfs(resolvedFolder)
   if (bavail * bsize < requiredBytes)
     throw refusedError(
-      `${folder} has ${formatBytes(bavail * bsize)} free, and the objects need ${formatBytes(requiredBytes)}.`,
+      `${resolvedFolder} has ${formatBytes(bavail * bsize)} free, and the objects need ${formatBytes(requiredBytes)}.`,
       'name fewer objects, or a folder on a larger disk',
     )
-  return folder
+  return resolvedFolder
 }
 
 /** Returns the folders between `folder` and `name`, outermost first. */
 const listParents = (folder: string, name: string): readonly string[] =>
   dirname(name) === '.' ? [] : [...listParents(folder, dirname(name)), join(folder, dirname(name))]
 
-/** @throws DcosctlError REFUSED if `name` exists, or the way to it leads through a link or somebody else's folder */
-export async function assertNameIsFree(folder: string, name: string): Promise<void> {
-  for (const parent of listParents(folder, name)) {
+/** @throws DcosctlError REFUSED if `relativePath` exists, or the way to it leads through a link or somebody else's folder */
+export async function assertNameIsFree(folder: string, relativePath: string): Promise<void> {
+  for (const parent of listParents(folder, relativePath)) {
     const stats = await ignoreMissing(lstat(parent))
     if (stats) assertSafeFolder(parent, stats)
   }
-  const path = join(folder, name)
+  const path = join(folder, relativePath)
   if (await ignoreMissing(lstat(path)))
     throw refusedError(`${path} exists, and is not overwritten.`, newFolderSuggestion)
 }
 
 /** Gives a verified file or folder its final name. */
-export async function moveIntoPlace(stagedPath: string, folder: string, name: string): Promise<void> {
-  for (const parent of listParents(folder, name)) {
-    if (!(await ignoreMissing(lstat(parent)))) await mkdir(parent, { mode: privateFolderMode })
-    assertSafeFolder(parent, await lstat(parent))
+export async function moveIntoPlace(stagedPath: string, folder: string, relativePath: string): Promise<void> {
+  for (const parentFolder of listParents(folder, relativePath)) {
+    if (!(await ignoreMissing(lstat(parentFolder)))) await mkdir(parentFolder, { mode: privateFolderMode })
+    assertSafeFolder(parentFolder, await lstat(parentFolder))
   }
   // rename(2) would replace a file. With a folder it replaces only an empty folder.
-  const move = (await lstat(stagedPath)).isDirectory() ? rename : link
-  await move(stagedPath, join(folder, name))
+  const renameOrLink = (await lstat(stagedPath)).isDirectory() ? rename : link
+  await renameOrLink(stagedPath, join(folder, relativePath))
 }

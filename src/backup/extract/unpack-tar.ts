@@ -20,20 +20,20 @@ export interface UnpackedTar {
 }
 
 /** Returns the path below the folder; `.` is the folder itself. */
-function toRelativePath(name: string): string {
-  const parts = name.split('/').filter(part => part !== '' && part !== '.')
-  if (name.startsWith('/') || parts.includes('..'))
-    throw new OperationError(`${JSON.stringify(name)} in it would lead out of the folder`)
+function toRelativePath(entryName: string): string {
+  const parts = entryName.split('/').filter(segment => segment !== '' && segment !== '.')
+  if (entryName.startsWith('/') || parts.includes('..'))
+    throw new OperationError(`${JSON.stringify(entryName)} in it would lead out of the folder`)
   return parts.join('/') || '.'
 }
 
 /**
- * Creates `folder`, and reads `tar` to its end. Owners and modes are dropped, except that programs stay executable.
- * @throws OperationError for an archive that is unsafe; what reading `tar` throws; errors of the file system
+ * Creates `targetFolder`, and reads `tarStream` to its end. Owners and modes are dropped, except that programs stay executable.
+ * @throws OperationError for an archive that is unsafe; what reading `tarStream` throws; errors of the file system
  */
 export async function unpackTar(
-  tar: AsyncIterable<Uint8Array>,
-  folder: string,
+  tarStream: AsyncIterable<Uint8Array>,
+  targetFolder: string,
   maxPaths = defaultMaxPaths,
 ): Promise<UnpackedTar> {
   const folders = new Set(['.'])
@@ -51,16 +51,16 @@ export async function unpackTar(
     if (folders.has(path)) return
     await ensureFolder(dirname(path))
     assertNewPath(path)
-    await mkdir(join(folder, path), { mode: privateFolderMode })
+    await mkdir(join(targetFolder, path), { mode: privateFolderMode })
     folders.add(path)
   }
 
-  await mkdir(folder, { mode: privateFolderMode })
-  for await (const entry of readTarEntries(tar)) {
-    const { name, type, linkname, mode = 0, size = 0 } = entry.header
+  await mkdir(targetFolder, { mode: privateFolderMode })
+  for await (const tarEntry of readTarEntries(tarStream)) {
+    const { name, type, linkname, mode = 0, size = 0 } = tarEntry.header
     if (name.length > maxNameLength) throw new OperationError(`a name in it has ${name.length} characters`)
     const path = toRelativePath(name)
-    if (type !== 'file') entry.resume()
+    if (type !== 'file') tarEntry.resume()
     if (type === 'directory') {
       await ensureFolder(path)
       continue
@@ -75,9 +75,9 @@ export async function unpackTar(
       // `tar -h` stores a file that two symbolic links lead to once, and then a hard link to it.
       const original = toRelativePath(linkname ?? '')
       if (!files.has(original)) throw new OperationError(`${JSON.stringify(name)} in it is a link to no file before it`)
-      await link(join(folder, original), join(folder, path))
+      await link(join(targetFolder, original), join(targetFolder, path))
     } else {
-      await writeFile(join(folder, path), entry as AsyncIterable<Uint8Array>, {
+      await writeFile(join(targetFolder, path), tarEntry as AsyncIterable<Uint8Array>, {
         flag: 'wx',
         mode: mode & 0o111 ? 0o700 : privateFileMode,
       })

@@ -6,9 +6,9 @@ export function alignColumns(rows: readonly (readonly string[])[], rightAlignCou
   for (const row of rows) for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length)
   return rows.map(row =>
     row
-      .map((cell, column) => {
-        if (column < rightAlignCount) return cell.padStart(widths[column] ?? 0)
-        return column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0)
+      .map((cell, columnIndex) => {
+        if (columnIndex < rightAlignCount) return cell.padStart(widths[columnIndex] ?? 0)
+        return columnIndex === row.length - 1 ? cell : cell.padEnd(widths[columnIndex] ?? 0)
       })
       .join('  '),
   )

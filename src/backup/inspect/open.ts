@@ -29,27 +29,27 @@ const isSystemError = (error: unknown): boolean => error instanceof Error && 'sy
  */
 export async function openFolderOrArchiveForInspect(path: string): Promise<ZookeeperDataFiles> {
   await requireArchive(path)
-  const guardRead = async <T>(reading: () => Promise<T>): Promise<T> => {
+  const guardRead = async <T>(runRead: () => Promise<T>): Promise<T> => {
     try {
-      return await reading()
+      return await runRead()
     } catch (error) {
       throw isSystemError(error) ? error : new BrokenArchiveError(path, error)
     }
   }
-  const files = await guardRead(() => openFolderOrArchive(path))
-  async function* open(name: string): AsyncGenerator<Uint8Array> {
-    const pieces = files.open(name)[Symbol.asyncIterator]()
+  const dataFiles = await guardRead(() => openFolderOrArchive(path))
+  async function* open(fileName: string): AsyncGenerator<Uint8Array> {
+    const chunkIterator = dataFiles.open(fileName)[Symbol.asyncIterator]()
     try {
       for (;;) {
-        const nextPiece = await guardRead(() => pieces.next())
-        if (nextPiece.done) return
-        yield nextPiece.value
+        const nextChunk = await guardRead(() => chunkIterator.next())
+        if (nextChunk.done) return
+        yield nextChunk.value
       }
     } finally {
-      await pieces.return?.()
+      await chunkIterator.return?.()
     }
   }
-  return { ...files, open }
+  return { ...dataFiles, open }
 }
 
 async function requireArchive(path: string): Promise<void> {
@@ -58,10 +58,10 @@ async function requireArchive(path: string): Promise<void> {
     throw usageError(`There is no ${path}.`, 'name a folder, or a .tar, .tar.gz or .tar.zst')
   })
   if (path.endsWith('.age')) {
-    const plainName = basename(path, '.age')
+    const decryptedName = basename(path, '.age')
     throw usageError(
       `${path} is encrypted.`,
-      `age --decrypt --identity KEYFILE --output ${shellQuoteIfNeeded(plainName)} ${shellQuoteIfNeeded(path)}`,
+      `age --decrypt --identity KEYFILE --output ${shellQuoteIfNeeded(decryptedName)} ${shellQuoteIfNeeded(path)}`,
     )
   }
   if (!stats.isDirectory() && !archive.test(path)) {
@@ -80,17 +80,17 @@ export interface ArchiveManifestInfo {
 }
 
 /** Looks the archive up in the manifest two folders above it, which exists if the whole backup was downloaded. */
-export async function readArchiveManifestInfo(path: string): Promise<ArchiveManifestInfo> {
-  const backup = dirname(dirname(resolve(path)))
-  const bytes = await readFile(join(backup, manifestFileName)).catch((error: unknown) => {
+export async function readArchiveManifestInfo(archivePath: string): Promise<ArchiveManifestInfo> {
+  const backupFolder = dirname(dirname(resolve(archivePath)))
+  const manifestBytes = await readFile(join(backupFolder, manifestFileName)).catch((error: unknown) => {
     if (isSystemError(error)) return undefined
     throw error
   })
-  if (!bytes) return nothingRecorded
+  if (!manifestBytes) return nothingRecorded
   try {
-    const name = relative(backup, resolve(path))
-    const object = parseManifest(bytes).objects.find(candidate => candidate.name === name)
-    return object ? recordedOf(object, path, (await stat(path)).size) : nothingRecorded
+    const objectName = relative(backupFolder, resolve(archivePath))
+    const archiveObject = parseManifest(manifestBytes).objects.find(listedObject => listedObject.name === objectName)
+    return archiveObject ? recordedOf(archiveObject, archivePath, (await stat(archivePath)).size) : nothingRecorded
   } catch (error) {
     if (!(error instanceof ManifestError)) throw error
     return noted({ file: manifestFileName, offset: 0, expected: 'the manifest as it was written', saw: error.message })
@@ -98,7 +98,7 @@ export async function readArchiveManifestInfo(path: string): Promise<ArchiveMani
 }
 
 const nothingRecorded: ArchiveManifestInfo = { fuzzEnd: undefined, notes: [] }
-const noted = (note: DamageNote): ArchiveManifestInfo => ({ fuzzEnd: undefined, notes: [note] })
+const noted = (damageNote: DamageNote): ArchiveManifestInfo => ({ fuzzEnd: undefined, notes: [damageNote] })
 
 function recordedOf({ bytes, content }: Manifest['objects'][number], path: string, size: number): ArchiveManifestInfo {
   if (size !== bytes) {

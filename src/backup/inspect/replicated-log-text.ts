@@ -16,18 +16,18 @@ function formatOneLog(verdict: ReplicatedLogCheckResult): string {
   const { log, replica, description, concerns } = verdict
   const { status, begin, end, holes, unlearned, variables } = description
   const tornTailNotes = replica.tornTails.map(
-    tail => `a write was under way when it was copied: ${tail.file}, byte ${tail.offset}`,
+    tornTail => `a write was under way when it was copied: ${tornTail.file}, byte ${tornTail.offset}`,
   )
   return [
     `${log}: ${status}, positions ${begin} to ${end}, ${holes.length} holes, ${unlearned.length} unlearned`,
     ...[...concerns, ...tornTailNotes].map(note => `  note: ${toPrintableLine(note)}`),
-    ...Object.entries(variables).flatMap(([name, variable]) => [
+    ...Object.entries(variables).flatMap(([variableName, variableSummary]) => [
       '',
-      `${toPrintableLine(name)}: ${formatBytes(variable.bytes)}, version ${variable.uuid}`,
-      ...('minimumCapabilities' in variable
-        ? registryLines(variable)
-        : 'overlays' in variable
-          ? overlayLines(variable)
+      `${toPrintableLine(variableName)}: ${formatBytes(variableSummary.bytes)}, version ${variableSummary.uuid}`,
+      ...('minimumCapabilities' in variableSummary
+        ? registryLines(variableSummary)
+        : 'overlays' in variableSummary
+          ? overlayLines(variableSummary)
           : []),
     ]),
   ].join('\n')
@@ -41,14 +41,14 @@ export const formatLogDamage = ({
   `${file}${offset === undefined ? '' : `, byte ${offset}`}: ${problem}`
 
 function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapabilities }: RegistrySummary): string[] {
-  const amounts = (resources: Readonly<Record<string, number>>) =>
-    Object.entries(resources)
-      .map(([name, value]) => `${name} ${value}`)
+  const formatAmounts = (amountByResource: Readonly<Record<string, number>>) =>
+    Object.entries(amountByResource)
+      .map(([resourceName, amount]) => `${resourceName} ${amount}`)
       .join(', ') || 'none'
   return [
     `  ${agents.length} agents, ${unreachable.length} unreachable, ${gone.length} gone; needs ${minimumCapabilities.join(', ') || 'no capability'}`,
     ...quotas.map(({ role, guarantees, limits }) =>
-      printableItem(`quota of ${role}: guarantees ${amounts(guarantees)}; limits ${amounts(limits)}`),
+      printableItem(`quota of ${role}: guarantees ${formatAmounts(guarantees)}; limits ${formatAmounts(limits)}`),
     ),
     ...weights.map(({ role, weight }) => printableItem(`weight of ${role}: ${weight}`)),
     ...table(
@@ -76,5 +76,5 @@ const indented = (line: string): string => `  ${line}`
 
 const printableItem = (text: string): string => indented(toPrintableLine(text))
 
-const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] =>
-  rows.length === 0 ? [] : alignColumns([head, ...rows.map(row => row.map(toPrintableLine))], 0).map(indented)
+const table = (columnTitles: readonly string[], rows: readonly (readonly string[])[]): string[] =>
+  rows.length === 0 ? [] : alignColumns([columnTitles, ...rows.map(row => row.map(toPrintableLine))], 0).map(indented)

@@ -31,17 +31,17 @@ interface Inspected {
 export async function inspectReplicatedLog(
   path: string,
   chosenLog: ReplicatedLogName | undefined,
-  json: boolean,
+  isJsonOutput: boolean,
 ): Promise<Inspected> {
-  const logs = await checkReplicatedLogsAtPath(path, chosenLog).catch((error: unknown) => {
+  const allVerdicts = await checkReplicatedLogsAtPath(path, chosenLog).catch((error: unknown) => {
     if (!(error instanceof BrokenArchiveError)) throw error
-    const message = `The data in ${path} can't be verified: ${errorMessage(error)}.`
-    throw new DcosctlError('CHECK_FAILED', { what: message, state: 'Nothing was changed.', cause: error })
+    const failureText = `The data in ${path} can't be verified: ${errorMessage(error)}.`
+    throw new DcosctlError('CHECK_FAILED', { what: failureText, state: 'Nothing was changed.', cause: error })
   })
-  const verdicts = json ? logs.slice(0, 1) : logs
+  const verdicts = isJsonOutput ? allVerdicts.slice(0, 1) : allVerdicts
   const [firstVerdict] = verdicts
   const error = logError(path, verdicts)
-  if (json && error && !firstVerdict?.sound) throw error
+  if (isJsonOutput && error && !firstVerdict?.sound) throw error
   return { text: formatReplicatedLogReport(verdicts), json: firstVerdict?.sound ? firstVerdict.description : {}, error }
 }
 
@@ -49,10 +49,10 @@ function logError(path: string, verdicts: readonly ReplicatedLogCheckResult[]): 
   const damagedLogs = verdicts.filter(verdict => !verdict.sound)
   const suggestion = 'look at the log of another master, or at an older backup'
   if (damagedLogs.length > 0) {
-    const messages = damagedLogs.map(
+    const damageMessages = damagedLogs.map(
       verdict => `The data in ${verdict.log} of ${path} can't be verified: ${formatLogDamage(verdict)}.`,
     )
-    return checkFailedError(messages.join(' '), suggestion)
+    return checkFailedError(damageMessages.join(' '), suggestion)
   }
   const concerns = verdicts.flatMap(verdict =>
     verdict.sound ? verdict.concerns.map(concern => `${verdict.log}: ${concern}`) : [],
@@ -77,24 +77,24 @@ async function checkReplicatedLogsAtPath(
   path: string,
   chosenLog: ReplicatedLogName | undefined,
 ): Promise<readonly ReplicatedLogCheckResult[]> {
-  const files = await openFolderOrArchiveForInspect(path)
-  const folders = [...new Set(files.names.filter(isLevelDbMarker).map(folderOf))]
-  const logs = new Map<ReplicatedLogName, Files>()
-  for (const folder of folders) {
-    const content = await filesIn(files, folder, path)
-    const log = identifyLog(basename(folder === '' ? resolve(path) : folder), content)
+  const dataFiles = await openFolderOrArchiveForInspect(path)
+  const levelDbFolders = [...new Set(dataFiles.names.filter(isLevelDbMarker).map(folderOf))]
+  const filesByLog = new Map<ReplicatedLogName, Files>()
+  for (const folder of levelDbFolders) {
+    const logFiles = await filesIn(dataFiles, folder, path)
+    const log = identifyLog(basename(folder === '' ? resolve(path) : folder), logFiles)
     if (chosenLog !== undefined && log !== chosenLog) continue
-    if (logs.has(log))
+    if (filesByLog.has(log))
       throw checkFailedError(`There are several logs of the kind ${log} in ${path}.`, 'name the folder of one master')
-    logs.set(log, content)
+    filesByLog.set(log, logFiles)
   }
-  const verdicts = logNames.flatMap(log => {
-    const content = logs.get(log)
-    return content ? [checkReplicatedLog(log, content)] : []
+  const verdicts = logNames.flatMap(logName => {
+    const logFiles = filesByLog.get(logName)
+    return logFiles ? [checkReplicatedLog(logName, logFiles)] : []
   })
   if (verdicts.length > 0) return verdicts
   throw checkFailedError(
-    `There is no ${chosenLog ?? 'replicated log'} in ${path}: ${folders.length === 0 ? 'no folder with a CURRENT or a MANIFEST' : 'only the other one'}.`,
+    `There is no ${chosenLog ?? 'replicated log'} in ${path}: ${levelDbFolders.length === 0 ? 'no folder with a CURRENT or a MANIFEST' : 'only the other one'}.`,
     `on a master they are ${defaultMesosMasterDataLocation.root}/replicated_log and overlay_replicated_log`,
   )
 }
@@ -106,32 +106,32 @@ const checkFailedError = (message: string, suggestion: Suggestion) =>
  * True for a CURRENT or MANIFEST file, either of which marks a LevelDB folder. A folder with only one of them is a
  * damaged log.
  */
-const isLevelDbMarker = (name: string): boolean => /(^|\/)(CURRENT|MANIFEST-\d+)$/.test(name)
+const isLevelDbMarker = (filePath: string): boolean => /(^|\/)(CURRENT|MANIFEST-\d+)$/.test(filePath)
 
-const folderOf = (name: string): string => name.slice(0, Math.max(name.lastIndexOf('/'), 0))
+const folderOf = (filePath: string): string => filePath.slice(0, Math.max(filePath.lastIndexOf('/'), 0))
 
-async function filesIn(files: ZookeeperDataFiles, folder: string, path: string): Promise<Files> {
-  const content = new Map<string, Uint8Array>()
-  let total = 0
-  for (const name of files.names.filter(fileName => folderOf(fileName) === folder)) {
-    const pieces: Uint8Array[] = []
-    for await (const piece of files.open(name)) {
-      total += piece.length
-      if (total > maxLogBytes)
+async function filesIn(dataFiles: ZookeeperDataFiles, folder: string, path: string): Promise<Files> {
+  const contentByFileName = new Map<string, Uint8Array>()
+  let totalBytes = 0
+  for (const filePath of dataFiles.names.filter(fileName => folderOf(fileName) === folder)) {
+    const fileChunks: Uint8Array[] = []
+    for await (const chunk of dataFiles.open(filePath)) {
+      totalBytes += chunk.length
+      if (totalBytes > maxLogBytes)
         throw checkFailedError(`${path} has more than ${maxLogBytes} bytes in one log.`, 'name the folder of one log')
-      pieces.push(Buffer.from(piece)) // Copy the chunk: the next one may reuse its buffer.
+      fileChunks.push(Buffer.from(chunk)) // Copy the chunk: the next one may reuse its buffer.
     }
-    content.set(name.slice(name.lastIndexOf('/') + 1), Buffer.concat(pieces))
+    contentByFileName.set(filePath.slice(filePath.lastIndexOf('/') + 1), Buffer.concat(fileChunks))
   }
-  return content
+  return contentByFileName
 }
 
 /** Returns which replicated log a folder holds: by the folder's name or, if it was renamed, by its content. */
-function identifyLog(folder: string, content: Files): ReplicatedLogName {
-  const logName = logNames.find(name => name === folder)
+function identifyLog(folderName: string, logFiles: Files): ReplicatedLogName {
+  const logName = logNames.find(knownName => knownName === folderName)
   if (logName) return logName
   try {
-    return readReplica(content).variables.has(overlayVariableName) ? 'overlay_replicated_log' : 'replicated_log'
+    return readReplica(logFiles).variables.has(overlayVariableName) ? 'overlay_replicated_log' : 'replicated_log'
   } catch (error) {
     if (error instanceof ReplicatedLogDamageError) return 'replicated_log' // `checkReplicatedLog` reports the damage.
     throw error

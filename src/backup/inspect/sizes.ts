@@ -27,41 +27,41 @@ export interface ZnodeTreeStats {
   readonly foreign: readonly string[]
 }
 
-/** Computes size statistics for each subtree that starts `depth` path segments under `rootPath`. */
+/** Computes size statistics for each subtree that starts `groupingDepth` path segments under `rootPath`. */
 export async function computeZnodeStats(
-  batches: AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>,
-  depth: number,
+  znodeBatches: AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>,
+  groupingDepth: number,
   rootPath = '/',
 ): Promise<ZnodeTreeStats> {
-  const root = pathToZnodeKey(rootPath)
-  const isIn = subtreeMatcher(rootPath)
-  const groups = new Map<string, SizeHistogram>()
-  const totals = new SizeHistogram()
+  const rootKey = pathToZnodeKey(rootPath)
+  const isInSubtree = subtreeMatcher(rootPath)
+  const histogramBySubtree = new Map<string, SizeHistogram>()
+  const totalHistogram = new SizeHistogram()
   const foreignRoots = new Set<string>()
-  const add = ([key, znode]: readonly [key: string, znode: Znode]) => {
-    const topKey = truncatePath(key, '', 1)
+  const countZnode = ([znodeKey, znode]: readonly [key: string, znode: Znode]) => {
+    const topKey = truncatePath(znodeKey, '', 1)
     if (topKey !== '' && !isDcosSystemZnode(topKey)) foreignRoots.add(znodeKeyToPath(topKey))
-    if (!isIn(key)) return
-    const name = truncatePath(key, root, depth)
-    const group = groups.get(name) ?? new SizeHistogram()
-    groups.set(name, group)
-    group.add(znode)
-    totals.add(znode)
+    if (!isInSubtree(znodeKey)) return
+    const subtreeKey = truncatePath(znodeKey, rootKey, groupingDepth)
+    const histogram = histogramBySubtree.get(subtreeKey) ?? new SizeHistogram()
+    histogramBySubtree.set(subtreeKey, histogram)
+    histogram.add(znode)
+    totalHistogram.add(znode)
   }
-  for await (const batch of batches) for (const entry of batch) add(entry)
-  const subtrees = [...groups].map(([key, count]) => ({ path: znodeKeyToPath(key), ...count.sizes() }))
+  for await (const batch of znodeBatches) for (const znodeEntry of batch) countZnode(znodeEntry)
+  const subtrees = [...histogramBySubtree].map(([key, count]) => ({ path: znodeKeyToPath(key), ...count.sizes() }))
   subtrees.sort((a, b) => (a.path < b.path ? -1 : 1))
-  return { whole: totals.sizes(), subtrees, foreign: [...foreignRoots].sort() }
+  return { whole: totalHistogram.sizes(), subtrees, foreign: [...foreignRoots].sort() }
 }
 
-/** Cuts `key` after the first `depth` path segments below `root`. */
-function truncatePath(key: string, root: string, depth: number): string {
-  let end = root.length
-  for (let levelsLeft = depth; levelsLeft > 0 && end < key.length; levelsLeft--) {
-    const nextSlash = key.indexOf('/', end + 1)
-    end = nextSlash < 0 ? key.length : nextSlash
+/** Cuts `znodeKey` after the first `depth` path segments below `rootKey`. */
+function truncatePath(znodeKey: string, rootKey: string, depth: number): string {
+  let endIndex = rootKey.length
+  for (let levelsLeft = depth; levelsLeft > 0 && endIndex < znodeKey.length; levelsLeft--) {
+    const nextSlash = znodeKey.indexOf('/', endIndex + 1)
+    endIndex = nextSlash < 0 ? znodeKey.length : nextSlash
   }
-  return key.slice(0, end)
+  return znodeKey.slice(0, endIndex)
 }
 
 /** Counts how often each size occurs. This saves memory, because there are few distinct sizes. */
@@ -72,32 +72,32 @@ class SizeHistogram {
   #withoutAcl = 0
 
   add({ data, acl }: Znode): void {
-    const size = data?.length ?? 0
-    this.#times.set(size, (this.#times.get(size) ?? 0) + 1)
+    const dataBytes = data?.length ?? 0
+    this.#times.set(dataBytes, (this.#times.get(dataBytes) ?? 0) + 1)
     this.#znodes++
-    this.#bytes += size
+    this.#bytes += dataBytes
     if (acl && isOpenAcl(acl)) this.#withoutAcl++
   }
 
   sizes(): ZnodeSizeStats {
-    const sortedSizes = [...this.#times].sort(([a], [b]) => a - b)
+    const sortedSizeCounts = [...this.#times].sort(([a], [b]) => a - b)
     const mean = this.#znodes === 0 ? 0 : this.#bytes / this.#znodes
     return {
       znodes: this.#znodes,
       bytes: this.#bytes,
-      min: sortedSizes.at(0)?.[0] ?? 0,
+      min: sortedSizeCounts.at(0)?.[0] ?? 0,
       mean: Math.round(mean * 10) / 10,
-      p99: atRank(sortedSizes, Math.ceil(0.99 * this.#znodes)),
-      max: sortedSizes.at(-1)?.[0] ?? 0,
+      p99: atRank(sortedSizeCounts, Math.ceil(0.99 * this.#znodes)),
+      max: sortedSizeCounts.at(-1)?.[0] ?? 0,
       withoutAcl: this.#withoutAcl,
     }
   }
 }
 
-function atRank(sortedSizes: readonly (readonly [size: number, times: number])[], rank: number): number {
+function atRank(sortedSizeCounts: readonly (readonly [size: number, times: number])[], rank: number): number {
   let seenCount = 0
-  for (const [size, times] of sortedSizes) {
-    seenCount += times
+  for (const [size, occurrences] of sortedSizeCounts) {
+    seenCount += occurrences
     if (seenCount >= rank) return size
   }
   return 0

@@ -38,22 +38,22 @@ export async function openStoredZookeeperFiles(
   const file = await loadConfig({ config })
   const signingKeys = openAccountSigningKeys(file, process.env)
   const mainCtx = { file, signing: signingKeys, store: () => openStore(file) }
-  const location = await findStoreThatHasBackup(mainCtx, backupName)
-  const ctx = getContextForStore(mainCtx, location.store)
+  const backupLocation = await findStoreThatHasBackup(mainCtx, backupName)
+  const ctx = getContextForStore(mainCtx, backupLocation.store)
   const store = await ctx.store()
-  const manifest = await loadBackupManifest(ctx, location.backup)
+  const manifest = await loadBackupManifest(ctx, backupLocation.backup)
   const backupRef = { store, cluster: file.cluster.name, backup: manifest.backup }
   const signature = await checkBackupSignature(store, backupRef.cluster, manifest, await signingKeys.trusted())
   if (signature.by !== 'trusted') writeStderr(`Warning: ${backupRef.backup} is ${formatSignatureStatus(signature)}.\n`)
-  const kind = manifest.objects.some(candidate => hasObjectKind(candidate, 'zookeeper-znodes'))
+  const objectKind = manifest.objects.some(backupObject => hasObjectKind(backupObject, 'zookeeper-znodes'))
     ? 'zookeeper-znodes'
     : 'zookeeper-files'
-  const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, kind, { identity })
+  const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, objectKind, { identity })
   const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
   const readObject = () => readBackupObject(backupRef, object, decrypt)
-  const metadata = { backup: backupRef.backup, clusterKind: getClusterKindAdapter({ file }) }
+  const commonFields = { backup: backupRef.backup, clusterKind: getClusterKindAdapter({ file }) }
   if (hasObjectKind(object, 'zookeeper-files'))
-    return { ...metadata, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(readObject) }
+    return { ...commonFields, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(readObject) }
   const { files, zxid, claim } = await convertApiCopyToFiles(readObject())
-  return { ...metadata, fuzzEnd: zxid, apiCopy: { isExact: claim === 'exact' }, open: async () => files }
+  return { ...commonFields, fuzzEnd: zxid, apiCopy: { isExact: claim === 'exact' }, open: async () => files }
 }

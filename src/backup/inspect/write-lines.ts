@@ -9,24 +9,24 @@ const batchChars = 64 * 1024
  * error.
  */
 export async function writeLines(lines: Iterable<string> | AsyncIterable<string>, output: Writable): Promise<boolean> {
-  let batch = ''
+  let pendingText = ''
   for await (const line of lines) {
-    batch += `${line}\n`
-    if (batch.length < batchChars) continue
-    if (!(await writeChunk(batch, output))) return false
-    batch = ''
+    pendingText += `${line}\n`
+    if (pendingText.length < batchChars) continue
+    if (!(await writeChunk(pendingText, output))) return false
+    pendingText = ''
   }
-  return batch === '' || writeChunk(batch, output)
+  return pendingText === '' || writeChunk(pendingText, output)
 }
 
-function writeChunk(text: string, output: Writable): Promise<boolean> {
-  if (output.destroyed || output.writableEnded) return Promise.resolve(false)
+function writeChunk(text: string, outputStream: Writable): Promise<boolean> {
+  if (outputStream.destroyed || outputStream.writableEnded) return Promise.resolve(false)
   return new Promise(resolve => {
     // Without a listener, an error would end the process before the callback runs.
     const ignoreError = () => {}
-    output.once('error', ignoreError)
-    output.write(escapeControlCharacters(text), error => {
-      output.off('error', ignoreError)
+    outputStream.once('error', ignoreError)
+    outputStream.write(escapeControlCharacters(text), error => {
+      outputStream.off('error', ignoreError)
       resolve(!error)
     })
   })

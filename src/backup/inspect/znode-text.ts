@@ -27,46 +27,46 @@ export async function formatZnodeDetails(
   path: string,
 ): Promise<string | undefined> {
   const wantedKey = pathToZnodeKey(path)
-  const isChild = childMatcher(path)
+  const isChildKey = childMatcher(path)
   const children: Child[] = []
   let foundZnode: Znode | undefined
   for await (const [key, znode] of state.znodes()) {
     if (key === wantedKey) foundZnode = { ...znode, data: znode.data && Buffer.from(znode.data) }
-    else if (isChild(key)) children.push({ key, children: znode.children, bytes: znode.data?.length ?? 0 })
+    else if (isChildKey(key)) children.push({ key, children: znode.children, bytes: znode.data?.length ?? 0 })
   }
   return foundZnode && formatZnode(path, foundZnode, children, state.rules)
 }
 
-function formatZnode(path: string, znode: Znode, children: readonly Child[], rules: ReplayRulesVersion): string {
+function formatZnode(path: string, znode: Znode, children: readonly Child[], replayRules: ReplayRulesVersion): string {
   const { czxid, mzxid, pzxid, ctime, mtime, version, aversion } = znode
   const cversion = (2 * znode.cversion - znode.children) | 0
-  const stat = [
+  const statRows = [
     ['created', `${formatHex(czxid)}  ${formatTimestamp(ctime)}`],
     ['data set', `${formatHex(mzxid)}  ${formatTimestamp(mtime)}  version ${version}`],
     ['children', `${formatHex(pzxid)}  ${znode.children} now  cversion ${cversion}`],
-    ['lives', lifetime(znode, rules)],
-    ...(znode.acl ?? []).map((acl, index) => [
+    ['lives', lifetime(znode, replayRules)],
+    ...(znode.acl ?? []).map((aclEntry, index) => [
       index === 0 ? 'ACL' : '',
-      index === 0 ? `${formatAclEntry(acl)}  aversion ${aversion}` : formatAclEntry(acl),
+      index === 0 ? `${formatAclEntry(aclEntry)}  aversion ${aversion}` : formatAclEntry(aclEntry),
     ]),
   ]
   return [
     toPrintableLine(path),
-    ...alignColumns(stat, 0).map(line => `  ${line}`),
+    ...alignColumns(statRows, 0).map(statLine => `  ${statLine}`),
     '',
     ...dataLines(znode.data),
     ...childLines(children),
   ].join('\n')
 }
 
-const formatTimestamp = (ms: number): string => {
-  const date = new Date(ms)
-  return Number.isNaN(date.getTime()) ? `${ms} ms` : date.toISOString()
+const formatTimestamp = (epochMs: number): string => {
+  const date = new Date(epochMs)
+  return Number.isNaN(date.getTime()) ? `${epochMs} ms` : date.toISOString()
 }
 
-function lifetime({ ephemeralOwner: owner }: Znode, rules: ReplayRulesVersion): string {
+function lifetime({ ephemeralOwner: owner }: Znode, replayRules: ReplayRulesVersion): string {
   if (owner === 0n) return 'until it is deleted'
-  if (getClientVisibleOwner(owner, rules) !== 0n) return `as long as session ${formatHex(owner)} (ephemeral)`
+  if (getClientVisibleOwner(owner, replayRules) !== 0n) return `as long as session ${formatHex(owner)} (ephemeral)`
   return owner === CONTAINER_OWNER
     ? 'until its last child is deleted (container)'
     : `${owner & 0xff_ffff_ffffn} ms after its last change (TTL)`
@@ -74,30 +74,30 @@ function lifetime({ ephemeralOwner: owner }: Znode, rules: ReplayRulesVersion): 
 
 /** Formats an ACL entry the way zkCli.sh does. */
 function formatAclEntry({ perms, scheme, id }: Acl): string {
-  const letters = [
+  const bitLetterPairs = [
     [4, 'c'],
     [8, 'd'],
     [1, 'r'],
     [2, 'w'],
     [16, 'a'],
   ] as const
-  const permissions = letters.map(([bit, letter]) => (perms & bit ? letter : '')).join('')
+  const permissions = bitLetterPairs.map(([bit, letter]) => (perms & bit ? letter : '')).join('')
   return toPrintableLine(`${decodeZookeeperText(scheme)}:${decodeZookeeperText(id)}:${permissions || '(nothing)'}`)
 }
 
 function dataLines(data: Buffer | null): readonly string[] {
   if (data === null) return ['Data: none (null)']
   if (data.length === 0) return ['Data: empty']
-  const head = `Data, ${formatBytes(data.length)}:`
-  const text = printable(data)
-  if (text !== undefined) {
-    return [head, ...text.split('\n').map(line => `  ${line}`), ...cut(data.length, maxTextBytes)]
+  const heading = `Data, ${formatBytes(data.length)}:`
+  const printableText = printable(data)
+  if (printableText !== undefined) {
+    return [heading, ...printableText.split('\n').map(line => `  ${line}`), ...cut(data.length, maxTextBytes)]
   }
-  return [head, ...hexLines(data.subarray(0, maxDumpedBytes)), ...cut(data.length, maxDumpedBytes)]
+  return [heading, ...hexLines(data.subarray(0, maxDumpedBytes)), ...cut(data.length, maxDumpedBytes)]
 }
 
-const cut = (length: number, shown: number): readonly string[] =>
-  length > shown ? [`  … ${length - shown} bytes more; all of it in base64:  the same command with --json`] : []
+const cut = (totalBytes: number, shown: number): readonly string[] =>
+  totalBytes > shown ? [`  … ${totalBytes - shown} bytes more; all of it in base64:  the same command with --json`] : []
 
 /**
  * Returns the data as text, truncated if it is long. Returns undefined unless it is UTF-8 without control characters.
@@ -112,11 +112,11 @@ function printable(data: Buffer): string | undefined {
 }
 
 function hexLines(bytes: Buffer): readonly string[] {
-  return Array.from({ length: Math.ceil(bytes.length / 16) }, (_, line) => {
-    const part = bytes.subarray(line * 16, line * 16 + 16)
-    const asciiText = part.toString('latin1').replaceAll(/[^ -~]/g, '.')
-    const digits = (part.toString('hex').match(/../g) ?? []).join(' ')
-    return `  ${(line * 16).toString(16).padStart(8, '0')}  ${digits.padEnd(47)}  ${asciiText}`
+  return Array.from({ length: Math.ceil(bytes.length / 16) }, (_, rowIndex) => {
+    const rowBytes = bytes.subarray(rowIndex * 16, rowIndex * 16 + 16)
+    const asciiText = rowBytes.toString('latin1').replaceAll(/[^ -~]/g, '.')
+    const hexDigits = (rowBytes.toString('hex').match(/../g) ?? []).join(' ')
+    return `  ${(rowIndex * 16).toString(16).padStart(8, '0')}  ${hexDigits.padEnd(47)}  ${asciiText}`
   })
 }
 

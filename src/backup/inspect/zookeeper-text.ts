@@ -29,7 +29,7 @@ export function formatInspectionHeader(path: string, inspection: ZookeeperInspec
   }
   const { zxid, state, base, transactions, firstTransaction } = inspection
   const { znodes, ephemerals, dataBytes } = state.totals
-  const claims = {
+  const textByClaim = {
     exact: `exact at ${formatHex(zxid)}`,
     'up-to-damage': `complete only up to ${formatHex(zxid)}; what came later is lost`,
     unproven: `not exact; its newest change is ${formatHex(zxid)}`,
@@ -39,7 +39,7 @@ export function formatInspectionHeader(path: string, inspection: ZookeeperInspec
       ? 'no transaction behind it'
       : `${transactions} transactions from ${formatHex(firstTransaction)} on`
   return [
-    `${path}: ${claims[claim]}`,
+    `${path}: ${textByClaim[claim]}`,
     `${znodes} znodes (${ephemerals} ephemeral), ${formatBytes(dataBytes)} of data, ${formatCount(state.tree.sessions.size, 'session')}`,
     `from ${base ?? 'the first transaction on, without a snapshot'} and ${replayText}`,
     ...noteLines(notes),
@@ -47,38 +47,38 @@ export function formatInspectionHeader(path: string, inspection: ZookeeperInspec
 }
 
 export function formatZookeeperSummary(
-  path: string,
+  inspectedPath: string,
   inspection: InspectedZookeeperState,
   { subtrees }: ZnodeTreeStats,
 ): string {
-  const rows = subtrees.map(row => [String(row.znodes), formatBytes(row.bytes), toPrintableLine(row.path)])
+  const subtreeRows = subtrees.map(row => [String(row.znodes), formatBytes(row.bytes), toPrintableLine(row.path)])
   return [
-    ...formatInspectionHeader(path, inspection),
+    ...formatInspectionHeader(inspectedPath, inspection),
     '',
-    ...alignColumns([['znodes', 'data', 'subtree'], ...rows], 2),
+    ...alignColumns([['znodes', 'data', 'subtree'], ...subtreeRows], 2),
   ].join('\n')
 }
 
 export function formatZnodeStats(
-  path: string,
+  inspectedPath: string,
   inspection: InspectedZookeeperState,
   stats: ZnodeTreeStats,
-  describeForeign = describeNonDcosZnodes,
+  describeForeignZnodes = describeNonDcosZnodes,
 ): string {
-  const row = (sizes: ZnodeSizeStats, name: string) => {
-    const { znodes, bytes, min, mean, p99, max, withoutAcl } = sizes
-    return [...[znodes, bytes, min, mean, p99, max, withoutAcl].map(String), toPrintableLine(name)]
+  const buildRow = (sizeStats: ZnodeSizeStats, rowLabel: string) => {
+    const { znodes, bytes, min, mean, p99, max, withoutAcl } = sizeStats
+    return [...[znodes, bytes, min, mean, p99, max, withoutAcl].map(String), toPrintableLine(rowLabel)]
   }
-  const head = ['znodes', 'bytes', 'min', 'mean', 'p99', 'max', 'no ACL', 'subtree']
-  const rows = [...stats.subtrees.map(subtree => row(subtree, subtree.path)), row(stats.whole, 'all')]
+  const columnTitles = ['znodes', 'bytes', 'min', 'mean', 'p99', 'max', 'no ACL', 'subtree']
+  const rows = [...stats.subtrees.map(subtree => buildRow(subtree, subtree.path)), buildRow(stats.whole, 'all')]
   const { znodes, withoutAcl } = stats.whole
   return [
-    ...formatInspectionHeader(path, inspection),
+    ...formatInspectionHeader(inspectedPath, inspection),
     '',
-    ...alignColumns([head, ...rows], 7),
+    ...alignColumns([columnTitles, ...rows], 7),
     '',
     `Without ACL (world:anyone:cdrwa): ${withoutAcl} of ${znodes} znodes.`,
-    ...describeForeign(stats.foreign),
+    ...describeForeignZnodes(stats.foreign),
   ].join('\n')
 }
 
@@ -87,29 +87,29 @@ interface TransactionLogPrintOptions {
   readonly path: string | undefined
   readonly json: boolean
   /** Called wherever transactions are missing. */
-  readonly onGap: (note: DamageNote) => void
+  readonly onGap: (gapNote: DamageNote) => void
 }
 
 export async function* formatTransactionLogLines(
-  steps: AsyncIterable<ChangeLogEntry>,
+  logEntries: AsyncIterable<ChangeLogEntry>,
   options: TransactionLogPrintOptions,
 ): AsyncGenerator<string> {
-  const key = options.path === undefined ? undefined : pathToZnodeKey(options.path)
-  for await (const step of steps) {
-    if (step.kind === 'trouble') {
-      options.onGap(step.note)
+  const wantedZnodeKey = options.path === undefined ? undefined : pathToZnodeKey(options.path)
+  for await (const logEntry of logEntries) {
+    if (logEntry.kind === 'trouble') {
+      options.onGap(logEntry.note)
       yield options.json
-        ? JSON.stringify({ missing: step.note })
-        : `-- transactions are missing here: ${formatInspectionNote(step.note)}`
-    } else if (key === undefined || step.change.path === key) {
-      yield options.json ? JSON.stringify(loggedChangeToJson(step.change)) : asText(step.change)
+        ? JSON.stringify({ missing: logEntry.note })
+        : `-- transactions are missing here: ${formatInspectionNote(logEntry.note)}`
+    } else if (wantedZnodeKey === undefined || logEntry.change.path === wantedZnodeKey) {
+      yield options.json ? JSON.stringify(loggedChangeToJson(logEntry.change)) : asText(logEntry.change)
     }
   }
 }
 
-export function loggedChangeToJson({ zxid, time, session, path, ...rest }: LoggedChange) {
+export function loggedChangeToJson({ zxid, time, session, path, ...otherFields }: LoggedChange) {
   const pathField = path === undefined ? {} : { path: znodeKeyToPath(path) }
-  return { zxid: formatHex(zxid), time, session: formatHex(session), ...rest, ...pathField }
+  return { zxid: formatHex(zxid), time, session: formatHex(session), ...otherFields, ...pathField }
 }
 
 function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sessionEnded }: LoggedChange): string {
@@ -138,7 +138,7 @@ const formatFirstNote = (notes: readonly DamageNote[]): string => {
 
 /** Returns the error for an incomplete inspection, or undefined if the state is exact and at the requested zxid. */
 export function inexactZookeeperStateError(
-  path: string,
+  inspectedPath: string,
   inspection: VerifiedStateAtZxid | UnverifiableStateReport,
   requestedZxid: bigint | undefined,
 ): DcosctlError | undefined {
@@ -148,12 +148,12 @@ export function inexactZookeeperStateError(
   if (claim === 'none') {
     const needsFuzzEnd = notes.some(({ expected }) => expected.includes('--fuzz-end'))
     return new DcosctlError('CHECK_FAILED', {
-      what: `The data in ${path} can't be verified: ${inspection.reason}.${formatFirstNote(notes)}`,
+      what: `The data in ${inspectedPath} can't be verified: ${inspection.reason}.${formatFirstNote(notes)}`,
       state: 'No znode was printed; nothing was changed.',
       next: [
         ...(needsFuzzEnd
           ? [
-              suggest`if you know what srvr said once the snapshot was written:  dcosctl inspect zookeeper ${path} --fuzz-end ZXID`,
+              suggest`if you know what srvr said once the snapshot was written:  dcosctl inspect zookeeper ${inspectedPath} --fuzz-end ZXID`,
             ]
           : []),
         suggestion,
@@ -162,15 +162,15 @@ export function inexactZookeeperStateError(
   }
   if (claim === 'unproven')
     return new DcosctlError('CHECK_FAILED', {
-      what: `${path} ${inexactApiCopyText}.`,
+      what: `${inspectedPath} ${inexactApiCopyText}.`,
       state: 'What was printed is all that is in it. Nothing was changed.',
-      next: [suggest`see what is unproven:  dcosctl backup show ${path}`],
+      next: [suggest`see what is unproven:  dcosctl backup show ${inspectedPath}`],
     })
   const reachedZxid = formatHex(inspection.zxid)
   const message =
     requestedZxid !== undefined && inspection.zxid < requestedZxid
-      ? `${path} reaches only to ${reachedZxid}, not to ${formatHex(requestedZxid)}.${formatFirstNote(notes)}`
-      : `${path} is complete only up to ${reachedZxid}.${formatFirstNote(notes)}`
+      ? `${inspectedPath} reaches only to ${reachedZxid}, not to ${formatHex(requestedZxid)}.${formatFirstNote(notes)}`
+      : `${inspectedPath} is complete only up to ${reachedZxid}.${formatFirstNote(notes)}`
   return new DcosctlError('CHECK_FAILED', {
     what: message,
     state: `What was printed is the state at ${reachedZxid}; later transactions are missing in these files. Nothing was changed.`,
@@ -179,21 +179,21 @@ export function inexactZookeeperStateError(
 }
 
 /** Returns the error for missing transactions, or undefined if `--log` found no gaps. */
-export function missingTransactionsError(path: string, gaps: readonly DamageNote[]): DcosctlError | undefined {
+export function missingTransactionsError(inspectedPath: string, gaps: readonly DamageNote[]): DcosctlError | undefined {
   if (gaps.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: `Transactions are missing from the logs in ${path}.${formatFirstNote(gaps)}`,
+    what: `Transactions are missing from the logs in ${inspectedPath}.${formatFirstNote(gaps)}`,
     state: 'What was printed is all that is in them. Nothing was changed.',
     next: ['look at the logs of another member of the ensemble'],
   })
 }
 
-export function noSuchZnodeError(path: string, znode: string, { zxid }: { readonly zxid: bigint }): DcosctlError {
+export function noSuchZnodeError(path: string, znodePath: string, { zxid }: { readonly zxid: bigint }): DcosctlError {
   return new DcosctlError('CHECK_FAILED', {
-    what: `There is no ${znode} in ${path} at ${formatHex(zxid)}.`,
+    what: `There is no ${znodePath} in ${path} at ${formatHex(zxid)}.`,
     state: 'Nothing was changed.',
     next: [
-      suggest`see whether it was deleted, when and by whom:  dcosctl inspect zookeeper ${path} --log --path ${znode}`,
+      suggest`see whether it was deleted, when and by whom:  dcosctl inspect zookeeper ${path} --log --path ${znodePath}`,
     ],
   })
 }

@@ -90,10 +90,10 @@ export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Wri
   }
   if (flags.stats) {
     const stats = await computeZnodeStats(inspection.state.parentsFirst(), flags.depth ?? 1, path)
-    const missingError = stats.whole.znodes === 0 ? noSuchZnodeError(files, path ?? '/', inspection) : undefined
-    if (json) return { error: error ?? missingError, json: { ...headJson(inspection), ...stats } }
+    const missingZnodeError = stats.whole.znodes === 0 ? noSuchZnodeError(files, path ?? '/', inspection) : undefined
+    if (json) return { error: error ?? missingZnodeError, json: { ...headJson(inspection), ...stats } }
     await writeLines([formatZnodeStats(files, inspection, stats, stored?.clusterKind.describeForeignZnodes)], output)
-    return { error: error ?? missingError }
+    return { error: error ?? missingZnodeError }
   }
   const isThere = await (json ? writeJsonLines(inspection, path, output) : writePage(files, inspection, path, output))
   return { error: error ?? (isThere ? undefined : noSuchZnodeError(files, path ?? '/', inspection)) }
@@ -105,10 +105,10 @@ export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Wri
  */
 async function resolveSource({
   files,
-  ...access
+  ...accessFlags
 }: InspectZookeeperFlags): Promise<{ files: string; stored?: StoredZookeeperFiles }> {
   if ((files !== 'latest' && !isBackupId(files)) || existsSync(files)) return { files }
-  const stored = await (await import('./stored.ts')).openStoredZookeeperFiles(files, access)
+  const stored = await (await import('./stored.ts')).openStoredZookeeperFiles(files, accessFlags)
   return { files: stored.backup, stored }
 }
 
@@ -116,35 +116,35 @@ const smallTreeBytes = 16 * 1024 * 1024
 /** The approximate size of a znode's path and stat in a snapshot. */
 const znodeOverheadBytes = 200
 
-/** Writes the znodes as JSON lines. Returns false if there is no znode at `path`. */
+/** Writes the znodes as JSON lines. Returns false if there is no znode at `subtreePath`. */
 async function writeJsonLines(
   inspection: InspectedZookeeperState,
-  path: string | undefined,
-  output: Writable,
+  subtreePath: string | undefined,
+  outputStream: Writable,
 ): Promise<boolean> {
   const { state } = inspection
-  const isWanted = path === undefined ? () => true : subtreeMatcher(path)
-  const totals = path === undefined ? state.totals : await totalsWithin(state, isWanted)
+  const isInSubtree = subtreePath === undefined ? () => true : subtreeMatcher(subtreePath)
+  const znodeTotals = subtreePath === undefined ? state.totals : await totalsWithin(state, isInSubtree)
   async function* lines() {
-    yield formatJsonHeaderLine(inspection, totals, state.tree.sessions)
+    yield formatJsonHeaderLine(inspection, znodeTotals, state.tree.sessions)
     // Read a small subtree in one pass, and a large one in ranges.
-    const isLittle = totals.dataBytes + znodeOverheadBytes * totals.znodes < smallTreeBytes
-    if (totals.znodes === 0) return
-    const batches = formatZnodeLineBatches(state, isWanted, isLittle ? Number.POSITIVE_INFINITY : undefined)
-    for await (const batch of batches) if (batch.length > 0) yield batch.join('\n')
+    const isSmallTree = znodeTotals.dataBytes + znodeOverheadBytes * znodeTotals.znodes < smallTreeBytes
+    if (znodeTotals.znodes === 0) return
+    const lineBatches = formatZnodeLineBatches(state, isInSubtree, isSmallTree ? Number.POSITIVE_INFINITY : undefined)
+    for await (const lineBatch of lineBatches) if (lineBatch.length > 0) yield lineBatch.join('\n')
   }
-  await writeLines(lines(), output)
-  return totals.znodes > 0
+  await writeLines(lines(), outputStream)
+  return znodeTotals.znodes > 0
 }
 
-async function totalsWithin(state: DataTree, isWanted: (key: string) => boolean): Promise<ZnodeTotals> {
+async function totalsWithin(dataTree: DataTree, isInSubtree: (znodeKey: string) => boolean): Promise<ZnodeTotals> {
   const totals = { znodes: 0, dataBytes: 0, ephemerals: 0 }
-  for await (const batch of state.parentsFirst()) {
-    for (const [key, { data, ephemeralOwner }] of batch) {
-      if (!isWanted(key)) continue
+  for await (const znodeBatch of dataTree.parentsFirst()) {
+    for (const [znodeKey, { data, ephemeralOwner }] of znodeBatch) {
+      if (!isInSubtree(znodeKey)) continue
       totals.znodes++
       totals.dataBytes += data?.length ?? 0
-      if (getClientVisibleOwner(ephemeralOwner, state.rules) !== 0n) totals.ephemerals++
+      if (getClientVisibleOwner(ephemeralOwner, dataTree.rules) !== 0n) totals.ephemerals++
     }
   }
   return totals
@@ -152,18 +152,18 @@ async function totalsWithin(state: DataTree, isWanted: (key: string) => boolean)
 
 /** Writes the summary, or the details of the znode at `path`. Returns false if that znode does not exist. */
 async function writePage(
-  files: string,
+  inspectedPath: string,
   inspection: InspectedZookeeperState,
   path: string | undefined,
   output: Writable,
 ): Promise<boolean> {
   if (path === undefined) {
-    const stats = await computeZnodeStats(inspection.state.parentsFirst(), 1)
-    await writeLines([formatZookeeperSummary(files, inspection, stats)], output)
+    const treeStats = await computeZnodeStats(inspection.state.parentsFirst(), 1)
+    await writeLines([formatZookeeperSummary(inspectedPath, inspection, treeStats)], output)
     return true
   }
   const znode = await formatZnodeDetails(inspection, path)
-  await writeLines([...formatInspectionHeader(files, inspection), '', znode ?? `There is no ${path}.`], output)
+  await writeLines([...formatInspectionHeader(inspectedPath, inspection), '', znode ?? `There is no ${path}.`], output)
   return znode !== undefined
 }
 
@@ -175,14 +175,14 @@ const headJson = (inspection: ZookeeperInspection) =>
 async function writeChanges(
   flags: InspectZookeeperFlags,
   storedFiles: StoredZookeeperFiles | undefined,
-  upTo: bigint | undefined,
-  output: Writable,
+  upToZxid: bigint | undefined,
+  outputStream: Writable,
 ): Promise<DcosctlError | undefined> {
   const { files, path, json } = flags
-  const gaps: DamageNote[] = []
+  const gapNotes: DamageNote[] = []
   try {
-    const steps = readLoggedChanges(await (storedFiles?.open() ?? openFolderOrArchiveForInspect(files)), upTo)
-    await writeLines(formatTransactionLogLines(steps, { path, json, onGap: note => gaps.push(note) }), output)
+    const steps = readLoggedChanges(await (storedFiles?.open() ?? openFolderOrArchiveForInspect(files)), upToZxid)
+    await writeLines(formatTransactionLogLines(steps, { path, json, onGap: note => gapNotes.push(note) }), outputStream)
   } catch (error) {
     if (!(error instanceof BrokenArchiveError)) throw error
     return new DcosctlError('CHECK_FAILED', {
@@ -191,17 +191,17 @@ async function writeChanges(
       cause: error,
     })
   }
-  return missingTransactionsError(files, gaps)
+  return missingTransactionsError(files, gapNotes)
 }
 
 /**
  * Parses a zxid. The 0x prefix is required to avoid confusion: file names use hex without it, and mntr uses decimal.
  * @throws DcosctlError USAGE
  */
-function parseZxidFlag(flag: string, text: string | undefined): bigint | undefined {
-  if (text === undefined) return undefined
-  if (/^0x[0-9a-f]{1,16}$/i.test(text)) return BigInt(text)
-  throw usageError(`--${flag} ${text} is not a zxid. Write it in hexadecimal, such as 0x20000028f.`)
+function parseZxidFlag(flagName: string, flagValue: string | undefined): bigint | undefined {
+  if (flagValue === undefined) return undefined
+  if (/^0x[0-9a-f]{1,16}$/i.test(flagValue)) return BigInt(flagValue)
+  throw usageError(`--${flagName} ${flagValue} is not a zxid. Write it in hexadecimal, such as 0x20000028f.`)
 }
 
 interface ReadZookeeperStateOptions {

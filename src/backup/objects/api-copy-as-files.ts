@@ -15,18 +15,18 @@ export interface ApiCopyAsFiles {
 }
 
 /** @throws DamagedZnodeDumpError */
-export async function convertApiCopyToFiles(plaintext: AsyncIterable<Uint8Array>): Promise<ApiCopyAsFiles> {
-  const snapshot = new SnapshotBuilder()
+export async function convertApiCopyToFiles(dumpStream: AsyncIterable<Uint8Array>): Promise<ApiCopyAsFiles> {
+  const snapshotBuilder = new SnapshotBuilder()
   let newestZxid = 0n
-  const header = await parseZnodeApiDump(plaintext, ({ path, data, acl, createdCount }, stat) => {
-    const czxid = BigInt(stat.czxid)
-    const mzxid = BigInt(stat.mzxid)
-    const pzxid = BigInt(stat.pzxid)
+  const dumpHeader = await parseZnodeApiDump(dumpStream, ({ path, data, acl, createdCount }, znodeStat) => {
+    const czxid = BigInt(znodeStat.czxid)
+    const mzxid = BigInt(znodeStat.mzxid)
+    const pzxid = BigInt(znodeStat.pzxid)
     // A server marks /zookeeper/config with -1, which is printed without its sign.
-    for (const zxid of [czxid, mzxid, pzxid]) newestZxid = maxZxid(newestZxid, BigInt.asIntN(64, zxid))
-    const ephemeralOwner = BigInt(stat.ephemeralOwner)
-    snapshot.add(path === '/' ? '' : path, {
-      ...stat,
+    for (const statZxid of [czxid, mzxid, pzxid]) newestZxid = maxZxid(newestZxid, BigInt.asIntN(64, statZxid))
+    const ephemeralOwner = BigInt(znodeStat.ephemeralOwner)
+    snapshotBuilder.add(path === '/' ? '' : path, {
+      ...znodeStat,
       data,
       acl,
       czxid,
@@ -36,15 +36,15 @@ export async function convertApiCopyToFiles(plaintext: AsyncIterable<Uint8Array>
       cversion: createdCount,
     })
   })
-  const zxid = maxZxid(newestZxid, BigInt(header.zxid ?? 0))
-  const chunks = [...snapshot.encode()]
+  const zxid = maxZxid(newestZxid, BigInt(dumpHeader.zxid ?? 0))
+  const snapshotChunks = [...snapshotBuilder.encode()]
   const files = {
     names: [`snapshot.${zxid.toString(16)}`],
     async *open() {
-      yield* chunks
+      yield* snapshotChunks
     },
   }
-  return { files, zxid, znodes: header.znodes, claim: header.claim }
+  return { files, zxid, znodes: dumpHeader.znodes, claim: dumpHeader.claim }
 }
 
 export const inexactApiCopyText = 'was copied through the API while it changed, and is not proven to be one state'

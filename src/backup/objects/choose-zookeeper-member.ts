@@ -43,18 +43,18 @@ export const markMemberAsBadCopySource = (ctx: ClusterContext, name: NodeName): 
 
 /**
  * Chooses the member to copy from. The members are compared again, because the plan may be days old.
- * @param witnesses the members to compare
+ * @param membersToCompare the members to compare
  */
 export async function chooseZookeeperMemberToCopyFrom(
   ctx: ClusterContext,
   { from: planned, orElse = [] }: Pick<PlannedBackupObject, 'from' | 'orElse'>,
   signal: AbortSignal,
-  witnesses: readonly NodeName[] = [planned, ...orElse],
+  membersToCompare: readonly NodeName[] = [planned, ...orElse],
 ): Promise<ZookeeperMemberToCopyFrom> {
-  if (witnesses.length < 2) return { from: planned, marks: {} }
+  if (membersToCompare.length < 2) return { from: planned, marks: {} }
   const { rejected } = getEarlierTries(ctx)
   // Use the order of the cluster file, so that every attempt produces the same message.
-  const names = ctx.file.masters.flatMap(({ name }) => (witnesses.includes(name) ? [name] : []))
+  const names = ctx.file.masters.flatMap(({ name }) => (membersToCompare.includes(name) ? [name] : []))
   const compared = await (rejected.size > 0 ? compareMembersZnodeByZnode : compareMemberZnodeCounts)(ctx, names, signal)
   const from = sortMembersByAgreement([planned, ...orElse], compared).find(name => !rejected.has(name)) ?? planned
   if (!hasDivergedMembers(compared)) return { from, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
@@ -73,9 +73,9 @@ function warnOnce(ctx: ClusterContext, comparison: MemberComparisonResult): void
   const suggestion = suggestDisagreementFix(comparison, comparison.leader)
   if (warnings.has(String(suggestion))) return
   warnings.add(String(suggestion))
-  const warning = wrapText(
+  const warningLines = wrapText(
     `Warning: ZooKeeper's members disagree: ${formatDisagreement(comparison)}.`,
     defaultWrapColumns,
   )
-  writeStderr(`${[...warning, ...formatBulletPoints([suggestion])].join('\n')}\n`)
+  writeStderr(`${[...warningLines, ...formatBulletPoints([suggestion])].join('\n')}\n`)
 }

@@ -13,14 +13,14 @@ import type { ObjectSourceOpener } from './object-source.ts'
 
 const createFileSource =
   (
-    describe: (file: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members' | 'connect'>,
+    buildExtraFields: (clusterFile: ClusterFile) => Pick<ObjectContentOfKind<'cluster-file'>, 'members' | 'connect'>,
   ): ObjectSourceOpener =>
   async ({ file }, { purpose, withoutLock }) => ({
     plain: bytesToStream(Buffer.from(getClusterFileText(file))),
     content: () => ({
       kind: 'cluster-file',
       ...(Array.isArray(file.encryption) && { recipients: file.encryption }),
-      ...describe(file),
+      ...buildExtraFields(file),
       ...(purpose && { purpose }),
       ...(withoutLock !== undefined && { withoutLock }),
     }),
@@ -42,13 +42,13 @@ export const openConnectionStringClusterFileSource = createFileSource(({ connect
 
 /** Copies whole known_hosts files, so that agents, certificate authorities and revoked keys are included. */
 export const openKnownHostsSource: ObjectSourceOpener = async ({ file }) => {
-  const files = createSshFileCache()
-  const routes = await Promise.all(
-    file.masters.map(master => resolveSshRoute(getSshTarget(file, master), file.ssh, files)),
+  const sshFileCache = createSshFileCache()
+  const sshRoutes = await Promise.all(
+    file.masters.map(master => resolveSshRoute(getSshTarget(file, master), file.ssh, sshFileCache)),
   )
-  const usedPaths = routes.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
-  const paths = [...new Set([...file.ssh.knownHosts, ...usedPaths])]
-  const texts = await Promise.all(paths.map(async path => `# ${path}\n${await files.text(expandTilde(path))}\n`))
+  const matchedFilePaths = sshRoutes.flat().flatMap(({ known }) => known.map(({ where }) => where.replace(/:\d+$/, '')))
+  const paths = [...new Set([...file.ssh.knownHosts, ...matchedFilePaths])]
+  const texts = await Promise.all(paths.map(async path => `# ${path}\n${await sshFileCache.text(expandTilde(path))}\n`))
   return {
     plain: bytesToStream(Buffer.from(texts.join(''))),
     content: () => ({ kind: 'known-hosts', files: paths.length }),

@@ -27,7 +27,7 @@ const script = readScript(import.meta, 'scripts/export-etcd.sh')
 
 export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const host = await ctx.hosts.host(from)
-  const stdout = await host.stream(script, {
+  const archiveStream = await host.stream(script, {
     purpose: 'backing up etcd',
     runAs: 'root',
     variables: {
@@ -45,7 +45,7 @@ export const openEtcdSource: ObjectSourceOpener = async (ctx, { from }, signal) 
     idleTimeoutMs: exportIdleTimeoutMs,
     signal,
   })
-  const { stream, result } = decodeWhileCopying(stdout, validateEtcdBackupArchive)
+  const { stream, result } = decodeWhileCopying(archiveStream, validateEtcdBackupArchive)
   return { plain: stream, content: () => ({ kind: 'etcd', from, ...result() }) }
 }
 
@@ -71,14 +71,14 @@ export const maxEtcdSnapshotBytes = 3 * 1024 ** 3
  * @throws Error if the archive is truncated, or has no snapshot of at most 3 GiB
  */
 export const readSnapshotFromEtcdArchive = (archive: AsyncIterable<Uint8Array>): Promise<Buffer> =>
-  withSnapshotEntry(archive, async (entry, sizeBytes) => {
+  withSnapshotEntry(archive, async (tarEntry, sizeBytes) => {
     if (sizeBytes > maxEtcdSnapshotBytes)
       throw new OperationError(
         `the snapshot of etcd has ${sizeBytes} bytes; at most ${maxEtcdSnapshotBytes} can be read`,
       )
     const snapshot = Buffer.alloc(sizeBytes)
-    let offset = 0
-    for await (const chunk of entry) if (Buffer.isBuffer(chunk)) offset += chunk.copy(snapshot, offset)
+    let writeOffset = 0
+    for await (const chunk of tarEntry) if (Buffer.isBuffer(chunk)) writeOffset += chunk.copy(snapshot, writeOffset)
     return snapshot
   })
 
@@ -90,44 +90,44 @@ export async function readV2KeysFromEtcdArchive(archive: AsyncIterable<Uint8Arra
   return keys
 }
 
-type EntryReader<T> = (entry: AsyncIterable<unknown>, sizeBytes: number) => Promise<T>
+type EntryReader<T> = (entryStream: AsyncIterable<unknown>, sizeBytes: number) => Promise<T>
 
 async function withSnapshotEntry<T>(archive: AsyncIterable<Uint8Array>, readEntry: EntryReader<T>): Promise<T> {
-  const value = await withEntry(archive, snapshotName, readEntry)
-  if (!value) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
-  return value
+  const readResult = await withEntry(archive, snapshotName, readEntry)
+  if (!readResult) throw new OperationError(`the archive of etcd has no ${snapshotName}`)
+  return readResult
 }
 
 async function withEntry<T>(
   archive: AsyncIterable<Uint8Array>,
-  name: string,
+  entryName: string,
   readEntry: EntryReader<T>,
 ): Promise<T | undefined> {
-  let value: T | undefined
-  const tar = pipeline(archive, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tar` receives them.
-  for await (const entry of readTarEntries(tar)) {
-    if (entry.header.name !== name) entry.resume()
-    else value = await readEntry(entry, entry.header.size ?? 0)
+  let readResult: T | undefined
+  const tarStream = pipeline(archive, createGunzip(), () => {}) // Errors are ignored in this callback, because the code that reads `tarStream` receives them.
+  for await (const tarEntry of readTarEntries(tarStream)) {
+    if (tarEntry.header.name !== entryName) tarEntry.resume()
+    else readResult = await readEntry(tarEntry, tarEntry.header.size ?? 0)
   }
-  return value
+  return readResult
 }
 
 /** Checks the SHA-256 digest that etcd appends to a snapshot. */
-async function readSnapshot(entry: AsyncIterable<unknown>): Promise<EtcdBackup> {
+async function readSnapshot(snapshotStream: AsyncIterable<unknown>): Promise<EtcdBackup> {
   const hash = createHash('sha256')
-  let heldBytes = Buffer.alloc(0)
-  let bytes = 0
-  for await (const chunk of entry) {
+  let trailingBytes = Buffer.alloc(0)
+  let byteCount = 0
+  for await (const chunk of snapshotStream) {
     if (!Buffer.isBuffer(chunk)) continue
-    heldBytes = Buffer.concat([heldBytes, chunk])
-    bytes += chunk.length
-    const readyBytes = heldBytes.subarray(0, Math.max(0, heldBytes.length - digestBytes))
-    hash.update(readyBytes)
-    heldBytes = heldBytes.subarray(readyBytes.length)
+    trailingBytes = Buffer.concat([trailingBytes, chunk])
+    byteCount += chunk.length
+    const bytesToHash = trailingBytes.subarray(0, Math.max(0, trailingBytes.length - digestBytes))
+    hash.update(bytesToHash)
+    trailingBytes = trailingBytes.subarray(bytesToHash.length)
   }
-  if (bytes === digestBytes || bytes % sectorBytes !== digestBytes)
-    throw new OperationError(`the snapshot of etcd has ${bytes} bytes, which is not whole pages and a digest`)
-  if (!hash.digest().equals(heldBytes))
+  if (byteCount === digestBytes || byteCount % sectorBytes !== digestBytes)
+    throw new OperationError(`the snapshot of etcd has ${byteCount} bytes, which is not whole pages and a digest`)
+  if (!hash.digest().equals(trailingBytes))
     throw new OperationError('the snapshot of etcd does not have the digest that it carries')
-  return { snapshotBytes: bytes - digestBytes }
+  return { snapshotBytes: byteCount - digestBytes }
 }

@@ -46,21 +46,21 @@ const maxKeptChars = 65_536
  */
 export async function validateSqlDump(stream: AsyncIterable<Uint8Array>): Promise<{ readonly tables: number }> {
   let head = ''
-  let line = ''
+  let partialLine = ''
   let tables = 0
-  const text = new TextDecoder('utf-8', { fatal: true })
+  const decoder = new TextDecoder('utf-8', { fatal: true })
   const consumeText = (chunkText: string) => {
     if (head.length < maxKeptChars) head += chunkText.slice(0, maxKeptChars - head.length)
-    const lines = (line + chunkText).split('\n')
-    line = (lines.pop() ?? '').slice(-maxKeptChars)
-    for (const fullLine of lines) {
+    const completeLines = (partialLine + chunkText).split('\n')
+    partialLine = (completeLines.pop() ?? '').slice(-maxKeptChars)
+    for (const fullLine of completeLines) {
       if (/^CREATE TABLE\b/.test(fullLine)) tables++
       if (fullLine.trim() !== '') last = fullLine
     }
   }
   let last = ''
-  for await (const chunk of stream) consumeText(text.decode(chunk, { stream: true }))
-  consumeText(`${text.decode()}\n`)
+  for await (const chunk of stream) consumeText(decoder.decode(chunk, { stream: true }))
+  consumeText(`${decoder.decode()}\n`)
   if (head.trim() === '') throw new OperationError('the dump of the IAM database is empty')
   if (!dumpStartPattern.test(head)) throw new OperationError(`the dump of the IAM database does not begin like SQL`)
   if (tables === 0) throw new OperationError('the dump of the IAM database creates no table')

@@ -17,32 +17,32 @@ import type { ObjectSourceOpener } from './object-source.ts'
 
 /**
  * Returns a source that stores an API response byte for byte.
- * @throws UnexpectedResponseError unless the status is 200 and the JSON matches `shape`
+ * @throws UnexpectedResponseError unless the status is 200 and the JSON matches `responseSchema`
  */
 const jsonApiSource =
   <T>(
     serviceName: 'mesos' | 'marathon' | 'metronome',
     path: string,
-    shape: z.ZodType<T>,
-    describe: (body: T) => ObjectContentFields,
-    confirmService: (service: HttpService) => Promise<void> = async () => {},
+    responseSchema: z.ZodType<T>,
+    summarizeBody: (body: T) => ObjectContentFields,
+    confirmService: (serviceClient: HttpService) => Promise<void> = async () => {},
   ): ObjectSourceOpener =>
   async (ctx, { what }) => {
     // Look up the leader again, because it may have changed since planning. Other masters know less, or nothing.
     const from = await leaders[serviceName](ctx)
-    const service = createNodeServiceHttpClient(ctx, from, serviceName)
-    const response = await service.request({ path, isLarge: true })
-    const description = objectContentSchema.parse({
+    const serviceClient = createNodeServiceHttpClient(ctx, from, serviceName)
+    const response = await serviceClient.request({ path, isLarge: true })
+    const objectMetadata = objectContentSchema.parse({
       kind: what,
       from,
       path,
-      ...describe(parseJsonResponse(service, path, response, shape)),
+      ...summarizeBody(parseJsonResponse(serviceClient, path, response, responseSchema)),
     })
-    await confirmService(service)
+    await confirmService(serviceClient)
     async function* plain() {
       yield response.body
     }
-    return { plain: plain(), content: () => description }
+    return { plain: plain(), content: () => objectMetadata }
   }
 
 const leaders = {
@@ -93,15 +93,15 @@ export const jsonApiSources = {
     frameworks: frameworks.length,
   })),
   'mesos-flags': jsonApiSource('mesos', '/flags', flagsSchema, body => ({ flags: Object.keys(body.flags).length })),
-  'mesos-roles': jsonApiSource('mesos', '/roles', rolesSchema, body => ({ roles: body.roles.length })),
+  'mesos-roles': jsonApiSource('mesos', '/roles', rolesSchema, rolesBody => ({ roles: rolesBody.roles.length })),
   'mesos-quota': jsonApiSource('mesos', '/quota', quotaSchema, ({ infos }) => ({ quotas: infos.length })),
-  'mesos-weights': jsonApiSource('mesos', '/weights', weightsSchema, body => ({ weights: body.length })),
+  'mesos-weights': jsonApiSource('mesos', '/weights', weightsSchema, weightList => ({ weights: weightList.length })),
   'mesos-maintenance-schedule': jsonApiSource('mesos', '/maintenance/schedule', scheduleSchema, ({ windows }) => ({
     windows: windows.length,
   })),
-  'mesos-maintenance-status': jsonApiSource('mesos', '/maintenance/status', statusSchema, body => ({
-    draining: body.draining_machines.length,
-    down: body.down_machines.length,
+  'mesos-maintenance-status': jsonApiSource('mesos', '/maintenance/status', statusSchema, maintenanceStatus => ({
+    draining: maintenanceStatus.draining_machines.length,
+    down: maintenanceStatus.down_machines.length,
   })),
   'overlay-state': jsonApiSource(
     'mesos',
@@ -110,9 +110,9 @@ export const jsonApiSources = {
     ({ agents }) => ({ agents: agents.length }),
     assertStillLeader,
   ),
-  'marathon-groups': jsonApiSource('marathon', marathonGroupsPath, marathonGroupSchema, root => ({
-    root: root.id,
-    apps: listAppsAndPods(root).filter(({ kind }) => kind === 'app').length,
+  'marathon-groups': jsonApiSource('marathon', marathonGroupsPath, marathonGroupSchema, rootGroup => ({
+    root: rootGroup.id,
+    apps: listAppsAndPods(rootGroup).filter(({ kind }) => kind === 'app').length,
   })),
   'marathon-info': jsonApiSource('marathon', '/v2/info', infoSchema, ({ version }) => ({ version })),
   'metronome-jobs': jsonApiSource('metronome', metronomeJobsPath, metronomeJobsSchema, body => ({ jobs: body.length })),

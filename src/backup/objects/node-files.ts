@@ -18,15 +18,15 @@ const packMasterFilesScript = readScript(import.meta, 'scripts/pack-master-files
 
 export const openMasterConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const host = await ctx.hosts.host(from)
-  const stdout = await host.stream(packMasterFilesScript, {
+  const tarStream = await host.stream(packMasterFilesScript, {
     purpose: 'copying its settings',
     runAs: 'root',
     variables: { base: dcosctlDataDirOnNode, paths: masterConfigFiles.join(' ') },
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
-  const { stream, result } = decodeWhileCopying(stdout, async copy => {
-    const { files, clusterId, version } = await summarizeNodeFilesArchive(copy)
+  const { stream, result } = decodeWhileCopying(tarStream, async streamCopy => {
+    const { files, clusterId, version } = await summarizeNodeFilesArchive(streamCopy)
     if (clusterId === ctx.file.cluster.id) return version === undefined ? { files } : { files, version }
     throw new OperationError(
       `the files of ${from} are of cluster ${clusterId ?? 'unknown'}, not of ${ctx.file.cluster.id}`,
@@ -49,22 +49,22 @@ const maxFactFileBytes = 65_536
  * Reads a tar of a node's files, and returns the number of files, the cluster id and the DC/OS version.
  * @throws Error if the archive is damaged or cut off
  */
-export async function summarizeNodeFilesArchive(tar: AsyncIterable<unknown>): Promise<NodeFilesSummary> {
+export async function summarizeNodeFilesArchive(tarStream: AsyncIterable<unknown>): Promise<NodeFilesSummary> {
   let files = 0
-  const facts = new Map<string, string>()
-  for await (const entry of readTarEntries(tar)) {
+  const textByFileName = new Map<string, string>()
+  for await (const entry of readTarEntries(tarStream)) {
     const { name } = entry.header
     // Hold only the cluster id file and the version file in memory: other files in the archive may have any size.
     if (name === `./${clusterIdFile}` || name === `./${dcosVersionFile}`)
-      facts.set(name, (await readStreamToBuffer(entry, maxFactFileBytes)).toString('utf8').trim())
+      textByFileName.set(name, (await readStreamToBuffer(entry, maxFactFileBytes)).toString('utf8').trim())
     else for await (const _ of entry);
     if (entry.header.type === 'file') files++
     if (entry.header.type === 'symlink') throw new OperationError(`${name} is a link, not what it leads to`)
   }
   return {
     files,
-    clusterId: facts.get(`./${clusterIdFile}`),
-    version: parseDcosVersionFile(facts.get(`./${dcosVersionFile}`)),
+    clusterId: textByFileName.get(`./${clusterIdFile}`),
+    version: parseDcosVersionFile(textByFileName.get(`./${dcosVersionFile}`)),
   }
 }
 
@@ -76,10 +76,10 @@ const packMemberFilesScript = readScript(import.meta, 'scripts/pack-member-files
 export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const { unit = '', runAs: user } = getEnsembleMember(ctx, from)
   const { config, dynamicConfig, dataDir } = ctx.setupAtLogin?.get(from) ?? (await inspectMemberHost(ctx, from))
-  const extraFiles = extraConfigFiles.map(name => `${dirname(config)}/${name}`)
+  const extraFiles = extraConfigFiles.map(configFileName => `${dirname(config)}/${configFileName}`)
   const args = [config, ...(dynamicConfig === undefined ? [] : [dynamicConfig]), `${dataDir}/myid`, ...extraFiles]
   const host = await ctx.hosts.host(from)
-  const stdout = await host.stream(packMemberFilesScript, {
+  const tarStream = await host.stream(packMemberFilesScript, {
     purpose: 'copying its settings',
     runAs: { user },
     variables: { unit },
@@ -87,19 +87,19 @@ export const openMemberConfigFilesSource: ObjectSourceOpener = async (ctx, { fro
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
-  const { stream, result } = decodeWhileCopying(stdout, summarizeNodeFilesArchive)
+  const { stream, result } = decodeWhileCopying(tarStream, summarizeNodeFilesArchive)
   return { plain: stream, content: () => ({ kind: 'node-files', from, files: result().files }) }
 }
 
 /** Also keeps the facts of `from` and `orElse` as their last healthy records. Leaves out a node that can't be asked. */
 export const openNodeFactsSource: ObjectSourceOpener = async (ctx, { from, orElse = [] }) => {
-  const records = await Promise.all(
+  const nodeFactPairs = await Promise.all(
     [from, ...orElse].map(async node => [node, await recordNodeFacts(ctx, node)] as const),
   )
-  const presentRecords = records.filter(([, record]) => record !== undefined)
+  const availablePairs = nodeFactPairs.filter(([, nodeFacts]) => nodeFacts !== undefined)
   return {
-    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(presentRecords), undefined, 1)}\n`)),
-    content: () => ({ kind: 'node-facts', nodes: presentRecords.map(([node]) => node) }),
+    plain: bytesToStream(Buffer.from(`${JSON.stringify(Object.fromEntries(availablePairs), undefined, 1)}\n`)),
+    content: () => ({ kind: 'node-facts', nodes: availablePairs.map(([node]) => node) }),
   }
 }
 
@@ -115,13 +115,13 @@ export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signa
     genconf,
     withVariables(packGenconfScript, { folder: genconf, withServe: serve ? 'yes' : '' }),
   )
-  const stdout = await host.stream(script, {
+  const tarStream = await host.stream(script, {
     purpose: 'copying genconf',
     runAs: 'root',
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
-  const { stream, result } = decodeWhileCopying(stdout, validateGenconfArchive)
+  const { stream, result } = decodeWhileCopying(tarStream, validateGenconfArchive)
   return { plain: stream, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
 }
 
@@ -129,14 +129,14 @@ export const openGenconfSource: ObjectSourceOpener = async (ctx, { from }, signa
  * Validates a tar archive of genconf, and returns its number of files.
  * @throws Error if it is damaged, cut off, or has no config.yaml
  */
-export async function validateGenconfArchive(tar: AsyncIterable<unknown>): Promise<number> {
-  let files = 0
-  let config = false
-  for await (const entry of readTarEntries(tar)) {
-    if (entry.header.type === 'file') files++
-    if (entry.header.name === './config.yaml') config = true
-    entry.resume()
+export async function validateGenconfArchive(tarStream: AsyncIterable<unknown>): Promise<number> {
+  let fileCount = 0
+  let hasConfigYaml = false
+  for await (const tarEntry of readTarEntries(tarStream)) {
+    if (tarEntry.header.type === 'file') fileCount++
+    if (tarEntry.header.name === './config.yaml') hasConfigYaml = true
+    tarEntry.resume()
   }
-  if (!config) throw new OperationError('there is no config.yaml in it')
-  return files
+  if (!hasConfigYaml) throw new OperationError('there is no config.yaml in it')
+  return fileCount
 }

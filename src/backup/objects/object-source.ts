@@ -16,12 +16,12 @@ export interface ObjectSource {
   content(): ObjectContent
 }
 
-/** Opens the source of a backup object. `run` identifies the copies that this run made on nodes. */
+/** Opens the source of a backup object. `runId` identifies the copies that this run made on nodes. */
 export type ObjectSourceOpener = (
   ctx: ClusterContext,
-  object: PlannedBackupObject,
+  plannedObject: PlannedBackupObject,
   signal: AbortSignal,
-  run: string,
+  runId: string,
 ) => Promise<ObjectSource>
 
 /** A stream from a node is abandoned after this long without data. */
@@ -44,23 +44,23 @@ interface PassThroughWithDecodedResult<T> {
 }
 
 export function decodeWhileCopying<T>(
-  source: AsyncIterable<Uint8Array>,
-  decode: (copy: AsyncIterable<Uint8Array>) => Promise<T>,
+  sourceStream: AsyncIterable<Uint8Array>,
+  decode: (streamCopy: AsyncIterable<Uint8Array>) => Promise<T>,
 ): PassThroughWithDecodedResult<T> {
-  const copy = new PassThrough()
-  const decoding = decode(copy)
-  decoding.catch(() => copy.destroy()) // Avoids an unhandled rejection: the promise is awaited below.
+  const decoderInput = new PassThrough()
+  const decodePromise = decode(decoderInput)
+  decodePromise.catch(() => decoderInput.destroy()) // Avoids an unhandled rejection: the promise is awaited below.
   let decodeResult: { readonly as: T } | undefined
   async function* plain() {
     try {
-      for await (const chunk of source) {
-        if (!(await writeAndWait(copy, chunk))) await decoding
+      for await (const chunk of sourceStream) {
+        if (!(await writeAndWait(decoderInput, chunk))) await decodePromise
         yield chunk
       }
-      copy.end()
-      decodeResult = { as: await decoding }
+      decoderInput.end()
+      decodeResult = { as: await decodePromise }
     } catch (error) {
-      copy.destroy()
+      decoderInput.destroy()
       throw error
     }
   }

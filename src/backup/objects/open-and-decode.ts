@@ -62,8 +62,8 @@ const sources: RecordByClusterKind<{ readonly [W in PlannedBackupObject['what']]
   'connection-string': { ...ensembleSources, 'cluster-file': openConnectionStringClusterFileSource },
 }
 
-export const openObjectSource: ObjectSourceOpener = (ctx, object, signal, run) =>
-  selectByClusterKind(ctx.file, sources)[object.what](ctx, object, signal, run)
+export const openObjectSource: ObjectSourceOpener = (ctx, plannedObject, signal, runId) =>
+  selectByClusterKind(ctx.file, sources)[plannedObject.what](ctx, plannedObject, signal, runId)
 
 /** The size limit for text objects. The known hosts of ten thousand agents take 2 MB. */
 const maxTextBytes = 32 * 1024 * 1024
@@ -75,11 +75,11 @@ const maxTreeBytes = 64 * 1024 * 1024
  * Decodes a stored backup object to prove that it is valid.
  * @throws Error if the content differs from what the manifest says
  */
-export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, content }, plaintext) => {
+export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, content }, plainStream) => {
   switch (content.kind) {
     case 'zookeeper-files': {
       const maxKeptBytes = serverVersionHasTreeDigest(content.serverVersion) ? maxTreeBytes : 0
-      const { exactAt, notes } = await decodeArchiveAndCheckTreeDigest(plaintext, {
+      const { exactAt, notes } = await decodeArchiveAndCheckTreeDigest(plainStream, {
         fuzzEnd: BigInt(content.fuzzEnd),
         maxKeptBytes,
       })
@@ -90,42 +90,42 @@ export const decodeAndValidateBackupObject: ObjectDecoder = async ({ name, conte
       )
     }
     case 'zookeeper-znodes': {
-      const { znodes, claim } = await parseZnodeApiDump(plaintext, () => {})
+      const { znodes, claim } = await parseZnodeApiDump(plainStream, () => {})
       if (znodes === content.znodes && claim === content.claim) return
       throw new OperationError(
         `it has ${znodes} znodes (${claim}), the manifest says ${content.znodes} (${content.claim})`,
       )
     }
     case 'replicated-logs':
-      replicatedLogsToManifestFields(name, await decodeLogArchive(plaintext))
+      replicatedLogsToManifestFields(name, await decodeLogArchive(plainStream))
       return
     case 'node-files':
-      await summarizeNodeFilesArchive(plaintext)
+      await summarizeNodeFilesArchive(plainStream)
       return
     case 'iam-database':
-      await validateSqlDump(plaintext)
+      await validateSqlDump(plainStream)
       return
     case 'etcd':
-      await validateEtcdBackupArchive(plaintext)
+      await validateEtcdBackupArchive(plainStream)
       return
     case 'bootstrap-genconf':
-      await validateGenconfArchive(plaintext)
+      await validateGenconfArchive(plainStream)
       return
     case 'cluster-file': {
-      const parseResult = parseClusterFile(String(await readStreamToBuffer(plaintext, maxTextBytes)))
+      const parseResult = parseClusterFile(String(await readStreamToBuffer(plainStream, maxTextBytes)))
       if ('file' in parseResult) return
       throw new OperationError(
         `it is no cluster file: ${parseResult.findings.map(({ path, says }) => `${path} ${says}`).join('; ')}`,
       )
     }
     case 'known-hosts':
-      parseKnownHosts(String(await readStreamToBuffer(plaintext, maxTextBytes)), name)
+      parseKnownHosts(String(await readStreamToBuffer(plainStream, maxTextBytes)), name)
       return
     // The object was written by a newer version, so only its digest can be checked.
     case 'unknown':
       return
     default:
       content.kind satisfies keyof typeof jsonApiSources | 'node-facts'
-      await parseJsonStream(plaintext)
+      await parseJsonStream(plainStream)
   }
 }

@@ -28,10 +28,10 @@ export async function getServiceUnitAndCopyFolder(
   ctx: ClusterContext,
   node: NodeName,
   service: ServiceStoppedForBackup,
-  run: string,
+  runId: string,
 ): Promise<ServiceUnitAndCopyFolder> {
   const data = service === 'mesos-master' ? await findMesosMasterDataLocation(ctx, node) : zookeeperDataLocation
-  return { ...data, label: serviceLabels[service], copy: `${data.root}/${stoppedCopyFolderPrefix}${run}` }
+  return { ...data, label: serviceLabels[service], copy: `${data.root}/${stoppedCopyFolderPrefix}${runId}` }
 }
 
 /**
@@ -42,16 +42,16 @@ export async function streamCopyTakenWhileStopped(
   ctx: ClusterContext,
   node: NodeName,
   service: ServiceStoppedForBackup,
-  run: string,
+  runId: string,
   signal: AbortSignal,
 ): Promise<AsyncIterable<Uint8Array>> {
   const host = await ctx.hosts.host(node)
   const script = service === 'zookeeper' ? streamSavedZookeeperCopyScript : streamSavedLogsScript
-  const data = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+  const copyLocation = await getServiceUnitAndCopyFolder(ctx, node, service, runId)
   return host.stream(script, {
     purpose: 'reading the stopped copy',
-    runAs: data,
-    variables: { folder: data.copy },
+    runAs: copyLocation,
+    variables: { folder: copyLocation.copy },
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })

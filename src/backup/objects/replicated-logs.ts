@@ -56,21 +56,21 @@ export async function rememberLeaderRegistryBeforeStop(ctx: ClusterContext): Pro
  * Reads the logs from the copy that this run's `copy-stopped` step left on the node. Other masters, if needed, are
  * copied while they run.
  */
-export const openStoppedReplicatedLogsSource: ObjectSourceOpener = async (ctx, { from }, signal, run) => {
-  const otherMasters = listMasterNames(ctx).filter(name => name !== from)
-  const leaderState = getBeforeStop(ctx).registry ?? (await fetchLeaderRegistry(ctx))
-  return copyNewestReplicatedLogs(ctx, leaderState, [from, ...otherMasters], node =>
-    node === from ? streamCopyTakenWhileStopped(ctx, node, 'mesos-master', run, signal) : hotCopy(ctx, node, signal),
+export const openStoppedReplicatedLogsSource: ObjectSourceOpener = async (ctx, { from }, signal, runId) => {
+  const otherMasters = listMasterNames(ctx).filter(masterName => masterName !== from)
+  const leaderRegistry = getBeforeStop(ctx).registry ?? (await fetchLeaderRegistry(ctx))
+  return copyNewestReplicatedLogs(ctx, leaderRegistry, [from, ...otherMasters], node =>
+    node === from ? streamCopyTakenWhileStopped(ctx, node, 'mesos-master', runId, signal) : hotCopy(ctx, node, signal),
   )
 }
 
 async function hotCopy(ctx: ClusterContext, node: NodeName, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
   const host = await ctx.hosts.host(node)
-  const data = await findMesosMasterDataLocation(ctx, node)
-  const script = buildLogCopyScript({ root: data.root, timeoutSeconds: copyTimeoutSeconds })
+  const dataLocation = await findMesosMasterDataLocation(ctx, node)
+  const script = buildLogCopyScript({ root: dataLocation.root, timeoutSeconds: copyTimeoutSeconds })
   return host.stream(script, {
     purpose: 'copying the replicated logs',
-    runAs: data,
+    runAs: dataLocation,
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })
@@ -96,28 +96,28 @@ type Compared = { readonly behind: string[] } | { readonly notCompared: string }
  */
 async function copyNewestReplicatedLogs(
   ctx: ClusterContext,
-  leaderState: LeaderRegistryResult,
+  leaderRegistry: LeaderRegistryResult,
   [firstNode, ...otherNodes]: readonly [NodeName, ...NodeName[]],
-  copy: (node: NodeName) => Promise<AsyncIterable<Uint8Array>>,
+  streamLogsFrom: (node: NodeName) => Promise<AsyncIterable<Uint8Array>>,
 ): Promise<ObjectSource> {
   const endPositions: number[] = []
   const incomplete: { from: NodeName; why: string }[] = []
-  const readFrom = async (from: NodeName): Promise<Copy> => {
-    const logCopy = await readCopy(ctx, from, await copy(from), leaderState)
+  const readCopyFrom = async (from: NodeName): Promise<Copy> => {
+    const logCopy = await readCopy(ctx, from, await streamLogsFrom(from), leaderRegistry)
     endPositions.push(logCopy.end)
     if (!isWhole(logCopy)) incomplete.push({ from, why: logCopy.concerns.join('; ') })
     return logCopy
   }
-  let bestCopy = await readFrom(firstNode)
+  let bestCopy = await readCopyFrom(firstNode)
   for (const otherNode of otherNodes) {
     if (isCurrent(bestCopy)) break
-    const candidate = await readFrom(otherNode).catch(() => undefined)
-    if (candidate && isBetter(candidate, bestCopy)) bestCopy = candidate
+    const candidateCopy = await readCopyFrom(otherNode).catch(() => undefined)
+    if (candidateCopy && isBetter(candidateCopy, bestCopy)) bestCopy = candidateCopy
   }
   const { from, bytes, logs, end } = bestCopy
   // Every write is in the logs of a majority, so the longest log among a majority has all writes.
   const isNewest = endPositions.length >= getQuorumSize(ctx.file.masters.length) && end === Math.max(...endPositions)
-  const comparison = 'notCompared' in bestCopy.comparison && isNewest ? { behind: [] } : bestCopy.comparison
+  const leaderComparison = 'notCompared' in bestCopy.comparison && isNewest ? { behind: [] } : bestCopy.comparison
   return {
     from,
     plain: bytesToStream(bytes),
@@ -125,7 +125,7 @@ async function copyNewestReplicatedLogs(
       kind: 'replicated-logs',
       from,
       logs,
-      ...comparison,
+      ...leaderComparison,
       ...(incomplete.length > 0 && { incomplete }),
     }),
   }
@@ -133,30 +133,30 @@ async function copyNewestReplicatedLogs(
 
 const isWhole = ({ concerns }: Copy): boolean => concerns.length === 0
 
-const isCurrent = (copy: Copy): boolean =>
-  isWhole(copy) && 'behind' in copy.comparison && copy.comparison.behind.length === 0
+const isCurrent = (logCopy: Copy): boolean =>
+  isWhole(logCopy) && 'behind' in logCopy.comparison && logCopy.comparison.behind.length === 0
 
-const isBetter = (copy: Copy, otherCopy: Copy): boolean =>
-  isCurrent(copy) || (isWhole(copy) === isWhole(otherCopy) ? copy.end > otherCopy.end : isWhole(copy))
+const isBetter = (logCopy: Copy, otherCopy: Copy): boolean =>
+  isCurrent(logCopy) || (isWhole(logCopy) === isWhole(otherCopy) ? logCopy.end > otherCopy.end : isWhole(logCopy))
 
 async function readCopy(
   ctx: ClusterContext,
   from: NodeName,
-  stream: AsyncIterable<Uint8Array>,
-  leaderState: LeaderRegistryResult,
+  archiveStream: AsyncIterable<Uint8Array>,
+  leaderRegistry: LeaderRegistryResult,
 ): Promise<Copy> {
-  const bytes = await readStreamToBuffer(stream, maxLogArchiveBytes)
-  const verdicts = await decodeLogArchive(Readable.from([bytes]))
-  const logs = replicatedLogsToManifestFields(from, verdicts)
-  const soundLogs = verdicts.filter(verdict => verdict.sound)
-  const replicas = new Map(soundLogs.map(({ log, settledReplica }) => [log, settledReplica]))
+  const bytes = await readStreamToBuffer(archiveStream, maxLogArchiveBytes)
+  const logVerdicts = await decodeLogArchive(Readable.from([bytes]))
+  const logs = replicatedLogsToManifestFields(from, logVerdicts)
+  const soundLogs = logVerdicts.filter(verdict => verdict.sound)
+  const replicaByLog = new Map(soundLogs.map(({ log, settledReplica }) => [log, settledReplica]))
   return {
     from,
     bytes,
     logs,
     concerns: soundLogs.flatMap(({ log, concerns }) => concerns.map(concern => `${log}: ${concern}`)),
-    end: replicas.get('replicated_log')?.end ?? 0,
-    comparison: await compare(ctx, replicas, leaderState),
+    end: replicaByLog.get('replicated_log')?.end ?? 0,
+    comparison: await compare(ctx, replicaByLog, leaderRegistry),
   }
 }
 
@@ -168,8 +168,8 @@ type LeaderRegistryResult =
 /** Fetches the leader's registry. Call this before copying the logs that it will be compared with. */
 async function fetchLeaderRegistry(ctx: ClusterContext): Promise<LeaderRegistryResult> {
   try {
-    const leader = await getMesosLeaderClient(ctx)
-    const [registry, overlay] = await Promise.all([fetchRegistry(leader), fetchOverlaySubnets(leader)])
+    const leaderClient = await getMesosLeaderClient(ctx)
+    const [registry, overlay] = await Promise.all([fetchRegistry(leaderClient), fetchOverlaySubnets(leaderClient)])
     return { registry, overlay }
   } catch (error) {
     return { notCompared: withoutLineBreaks(errorMessage(error)) }
@@ -178,19 +178,19 @@ async function fetchLeaderRegistry(ctx: ClusterContext): Promise<LeaderRegistryR
 
 async function compare(
   ctx: ClusterContext,
-  replicas: ReadonlyMap<ReplicatedLogName, Replica>,
+  replicaByLog: ReadonlyMap<ReplicatedLogName, Replica>,
   before: LeaderRegistryResult,
 ): Promise<Compared> {
   if ('notCompared' in before) return before
-  const registry = replicas.get('replicated_log')?.variables.get(registryVariableName)
+  const registry = replicaByLog.get('replicated_log')?.variables.get(registryVariableName)
   if (!registry) return { behind: ['lacks the registry'] }
-  const overlay = replicas.get('overlay_replicated_log')?.variables.get(overlayVariableName)
+  const overlayVariable = replicaByLog.get('overlay_replicated_log')?.variables.get(overlayVariableName)
   // The overlay network never releases a subnet, so the copy must have all earlier ones.
-  const subnets = new Set(overlay ? subnetsIn(summarizeOverlay(overlay).agents) : [])
+  const copiedSubnets = new Set(overlayVariable ? subnetsIn(summarizeOverlay(overlayVariable).agents) : [])
   try {
     const now = () => getMesosLeaderClient(ctx).then(fetchRegistry)
     const { lacks, keeps } = await findStaleRegistryEntries(summarizeRegistryVariable(registry), before.registry, now)
-    const lostSubnets = subnetsIn(before.overlay).filter(subnet => !subnets.has(subnet))
+    const lostSubnets = subnetsIn(before.overlay).filter(subnet => !copiedSubnets.has(subnet))
     return { behind: formatRegistryDiff({ lacks: [...lacks, ...lostSubnets], keeps }).map(withoutLineBreaks) }
   } catch (error) {
     return { notCompared: withoutLineBreaks(errorMessage(error)) }
@@ -216,6 +216,6 @@ export function replicatedLogsToManifestFields(
 
 function describe({ description, concerns }: Extract<ReplicatedLogCheckResult, { sound: true }>): ObjectContentFields {
   const { status, begin, end, variables } = description
-  const entries = Object.entries(variables).map(([name, { uuid, bytes }]) => [name, { uuid, bytes }])
-  return { status, begin, end, variables: Object.fromEntries(entries), concerns: [...concerns] }
+  const variableEntries = Object.entries(variables).map(([name, { uuid, bytes }]) => [name, { uuid, bytes }])
+  return { status, begin, end, variables: Object.fromEntries(variableEntries), concerns: [...concerns] }
 }

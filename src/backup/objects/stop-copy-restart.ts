@@ -35,19 +35,19 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     if ((await getNodeStepState(host, { run, part: partIdForAttempt(part, attempt) })).state === 'running')
       return 'under-way'
     const { unit, root, copy } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    const output = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
+    const probeOutput = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
       runAs: 'root',
       variables: { unit, root, folder: copy },
       timeoutMs: requestTimeoutMs,
     })
-    return output.trim() === 'active copied' ? 'in-place' : 'absent'
+    return probeOutput.trim() === 'active copied' ? 'in-place' : 'absent'
   },
 
   async perform({ node, service }, ctx, { run, part, attempt, token, signal, log }) {
     const getHost = () => ctx.hosts.host(node)
     const host = await getHost()
-    const serviceInfo = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    const { unit, label } = serviceInfo
+    const copyLocation = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+    const { unit, label } = copyLocation
     if (service === 'mesos-master') await rememberLeaderRegistryBeforeStop(ctx)
     await armRestartTimer(host, {
       run,
@@ -55,20 +55,20 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
       script: withVariables('systemctl start "$unit"', { unit }),
       seconds: maxDowntimeSeconds,
     })
-    const name = { run, part: partIdForAttempt(part, attempt) }
-    await startNodeStep(host, { ...name, script: buildCopyScript(service, serviceInfo), token })
-    const unreachable = (reason: string) =>
-      log(`lost the connection to ${node}, which continues on its own: ${reason}`, 'warning')
+    const nodeStepId = { run, part: partIdForAttempt(part, attempt) }
+    await startNodeStep(host, { ...nodeStepId, script: buildCopyScript(service, copyLocation), token })
+    const unreachable = (disconnectReason: string) =>
+      log(`lost the connection to ${node}, which continues on its own: ${disconnectReason}`, 'warning')
     let downSeconds = ''
-    const onLine = (line: string) => {
-      const [, seconds] = /^down for (\d+) s$/.exec(line) ?? []
-      if (seconds === undefined) log(line)
-      else downSeconds = seconds
+    const onLine = (outputLine: string) => {
+      const [, reportedDownSeconds] = /^down for (\d+) s$/.exec(outputLine) ?? []
+      if (reportedDownSeconds === undefined) log(outputLine)
+      else downSeconds = reportedDownSeconds
     }
-    const outcome = await followNodeStep(getHost, name, { log: onLine, signal, unreachable, giveUpAfterMs })
+    const outcome = await followNodeStep(getHost, nodeStepId, { log: onLine, signal, unreachable, giveUpAfterMs })
     if (outcome.state === 'ended' && outcome.exit === 0) return `${label} on ${node} was stopped for ${downSeconds} s`
-    const tailText = outcome.tail.length > 0 ? `: ${outcome.tail.slice(-3).join(' / ')}` : ''
-    throw new OperationError(`${describeScriptFailure(`copy on ${node}`, outcome)}${tailText}`)
+    const outputTailSuffix = outcome.tail.length > 0 ? `: ${outcome.tail.slice(-3).join(' / ')}` : ''
+    throw new OperationError(`${describeScriptFailure(`copy on ${node}`, outcome)}${outputTailSuffix}`)
   },
 }
 
@@ -86,8 +86,8 @@ export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
       variables: { unit },
       timeoutMs: requestTimeoutMs * 2,
     })
-    const timer = await disarmRestartTimer(host, { run, part: restartTimerName(service) })
-    return `${label} runs on ${node}${timer === 'fired' ? "; the node's own timer had started it" : ''}`
+    const timerOutcome = await disarmRestartTimer(host, { run, part: restartTimerName(service) })
+    return `${label} runs on ${node}${timerOutcome === 'fired' ? "; the node's own timer had started it" : ''}`
   },
 }
 
@@ -96,9 +96,9 @@ const restartTimerName = (service: ServiceStoppedForBackup): string => `stopped/
 const probeScript = readScript(import.meta, 'scripts/probe-stopped-copy.sh')
 
 /** Ends a copy script that is still running. Otherwise it could stop the service after we have started it. */
-async function endStep(host: Host, name: { readonly run: string; readonly part: string }): Promise<void> {
-  if ((await getNodeStepState(host, name)).state !== 'running') return
-  const { unit } = getStepFoldersAndUnit(name)
+async function endStep(host: Host, nodeStepId: { readonly run: string; readonly part: string }): Promise<void> {
+  if ((await getNodeStepState(host, nodeStepId)).state !== 'running') return
+  const { unit } = getStepFoldersAndUnit(nodeStepId)
   await runScriptOrThrow(host, `ending ${unit}`, 'systemctl stop "$1.service"', {
     runAs: 'root',
     args: [unit],

@@ -37,26 +37,26 @@ export async function decodeArchiveAndCheckTreeDigest(
   const keptChunks: Uint8Array[] = []
   let sizeBytes = 0
   async function* keep(): AsyncGenerator<Uint8Array> {
-    for await (const piece of archive) {
-      sizeBytes += piece.length
+    for await (const chunk of archive) {
+      sizeBytes += chunk.length
       if (sizeBytes > maxKeptBytes) keptChunks.length = 0
-      else keptChunks.push(Buffer.from(piece))
-      yield piece
+      else keptChunks.push(Buffer.from(chunk))
+      yield chunk
     }
   }
-  const contents = await decodeZookeeperArchive(keep(), { fuzzEnd })
-  const { exactAt, digest } = contents
-  if (exactAt === undefined || digest === 'none' || digest === 'matches') return contents
+  const archiveSummary = await decodeZookeeperArchive(keep(), { fuzzEnd })
+  const { exactAt, digest } = archiveSummary
+  if (exactAt === undefined || digest === 'none' || digest === 'matches') return archiveSummary
   const isKept = sizeBytes <= maxKeptBytes
   const secondCopy = isKept ? Readable.from(keptChunks) : sizeBytes <= maxSecondCopyBytes && (await copyAgain?.())
   if (!secondCopy) {
     if (digest === 'differs' && copyAgain)
       throw new TreeDigestMismatchError("its snapshot has another tree digest than the leader's")
-    return contents
+    return archiveSummary
   }
-  const files = await loadDataFilesInMemory(secondCopy, 2 * maxSecondCopyBytes)
-  const inspection = await rebuildAndVerifyZookeeperTree(files, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
-  if (inspection.claim === 'exact') return contents
+  const dataFiles = await loadDataFilesInMemory(secondCopy, 2 * maxSecondCopyBytes)
+  const inspection = await rebuildAndVerifyZookeeperTree(dataFiles, isKept ? { upTo: exactAt, fuzzEnd: exactAt } : {})
+  if (inspection.claim === 'exact') return archiveSummary
   throw new TreeDigestMismatchError(
     `it makes a wrong tree: ${inspection.notes.map(formatZookeeperDamageNote).join('; ')}`,
   )

@@ -32,20 +32,20 @@ import {
 import { largestZnodeToManifestField } from './zookeeper-znodes.ts'
 
 /** Copies ZooKeeper's files from a running server. */
-export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, object, signal) => {
-  const source = await chooseZookeeperMemberToCopyFrom(ctx, object, signal)
-  const { from } = source
+export const openZookeeperFilesSource: ObjectSourceOpener = async (ctx, plannedObject, signal) => {
+  const chosenMember = await chooseZookeeperMemberToCopyFrom(ctx, plannedObject, signal)
+  const { from } = chosenMember
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
-  const { zxid: startZxid, version, znodes: servedCount } = await fetchZookeeperState(ctx, from)
+  const { zxid: startZxid, version, znodes: servedZnodeCount } = await fetchZookeeperState(ctx, from)
   // Versions after 3.4 write a snapshot when they start.
-  const anyEpoch = version?.startsWith('3.4.') === true
-  const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal, anyEpoch)
+  const isVersion34 = version?.startsWith('3.4.') === true
+  const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal, isVersion34)
   const { bytes, begun } = askOnFirstByte(await copyAgain(), () => fetchZookeeperState(ctx, from))
-  return decodeCopy(ctx, bytes, { ...source, fuzzEnd: startZxid, version, copyAgain }, async (exactAt, copy) => {
-    if (anyEpoch) requireFirstLog(from, copy, servedCount)
+  return decodeCopy(ctx, bytes, { ...chosenMember, fuzzEnd: startZxid, version, copyAgain }, async (exactAt, copy) => {
+    if (isVersion34) requireFirstLog(from, copy, servedZnodeCount)
     await waitUntilCommitted(ctx, from, exactAt)
-    const { zxid: linkedZxid, znodes } = await begun
-    const fuzzEnd = formatHex(minZxid(linkedZxid, exactAt))
+    const { zxid: zxidAtFirstByte, znodes } = await begun
+    const fuzzEnd = formatHex(minZxid(zxidAtFirstByte, exactAt))
     return { serverVersion: version ?? 'unknown', fuzzEnd, committed: 'yes', ...(znodes !== undefined && { znodes }) }
   })
 }
@@ -67,18 +67,18 @@ function requireFirstLog(
 }
 
 /**
- * Calls `query` when the first byte arrives. A snapshot may be completed after the copy was requested, but it is
+ * Calls `fetchServerState` when the first byte arrives. A snapshot may be completed after the copy was requested, but it is
  * hard-linked before the first byte, so the server's state from then on is newer than all of the snapshot.
  */
-function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, query: () => Promise<T>) {
+function askOnFirstByte<T>(copyStream: AsyncIterable<Uint8Array>, fetchServerState: () => Promise<T>) {
   const { promise: begun, resolve } = Promise.withResolvers<T>()
   begun.catch(() => {}) // Avoids an unhandled rejection. Callers that await the promise still get the error.
   async function* bytes() {
     let wasQueried = false
-    for await (const piece of copy) {
-      if (!wasQueried) resolve(query())
+    for await (const chunk of copyStream) {
+      if (!wasQueried) resolve(fetchServerState())
       wasQueried = true
-      yield piece
+      yield chunk
     }
   }
   return { bytes: bytes(), begun }
@@ -90,12 +90,12 @@ function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, query: () => Promise
  */
 export const openOfflineZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal) => {
   const copyAgain = () => streamZookeeperHotCopy(ctx, from, signal)
-  return decodeCopy(ctx, await copyAgain(), { from, marks: {}, fuzzEnd: 'at rest', copyAgain }, async exactAt => ({
+  return decodeCopy(ctx, await copyAgain(), { from, marks: {}, fuzzEnd: 'at rest', copyAgain }, async exactZxid => ({
     serverVersion: 'unknown',
-    fuzzEnd: formatHex(exactAt),
+    fuzzEnd: formatHex(exactZxid),
     atRest: true,
     ...(isTlsRefused(await probeQuorum(ctx)) && { tlsRefused: true }),
-    committed: await describeWhetherZxidWasCommitted(ctx, exactAt),
+    committed: await describeWhetherZxidWasCommitted(ctx, exactZxid),
   }))
 }
 
@@ -103,21 +103,21 @@ export const openOfflineZookeeperSource: ObjectSourceOpener = async (ctx, { from
  * Reads the copy made while the server was stopped. The server is running again by now, and knows whether its last
  * change was committed.
  */
-export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal, run) => {
-  const source = await chooseZookeeperMemberToCopyFrom(ctx, { from }, signal, listMasterNames(ctx))
-  const copyAgain = () => streamCopyTakenWhileStopped(ctx, from, 'zookeeper', run, signal)
-  return decodeCopy(ctx, await copyAgain(), { ...source, fuzzEnd: 'at rest', copyAgain }, async exactAt => {
+export const openStoppedZookeeperSource: ObjectSourceOpener = async (ctx, { from }, signal, runId) => {
+  const chosenMember = await chooseZookeeperMemberToCopyFrom(ctx, { from }, signal, listMasterNames(ctx))
+  const copyAgain = () => streamCopyTakenWhileStopped(ctx, from, 'zookeeper', runId, signal)
+  return decodeCopy(ctx, await copyAgain(), { ...chosenMember, fuzzEnd: 'at rest', copyAgain }, async exactZxid => {
     const { zxid, version, znodes } = await fetchZookeeperState(ctx, from)
     // A single server starts a new epoch by itself and never rolls back a transaction.
     const isOnlyMaster = ctx.file.masters.length === 1
-    if (!isOnlyMaster && zxid >> 32n === exactAt >> 32n) await waitUntilCommitted(ctx, from, exactAt)
-    const isCommitted = isOnlyMaster || zxid >> 32n === exactAt >> 32n
+    if (!isOnlyMaster && zxid >> 32n === exactZxid >> 32n) await waitUntilCommitted(ctx, from, exactZxid)
+    const isCommitted = isOnlyMaster || zxid >> 32n === exactZxid >> 32n
     return {
       serverVersion: version ?? 'unknown',
-      fuzzEnd: formatHex(exactAt),
+      fuzzEnd: formatHex(exactZxid),
       atRest: true,
       ...(znodes !== undefined && { znodes }),
-      committed: isCommitted ? 'yes' : await describeWhetherZxidWasCommitted(ctx, exactAt),
+      committed: isCommitted ? 'yes' : await describeWhetherZxidWasCommitted(ctx, exactZxid),
     }
   })
 }
@@ -138,16 +138,16 @@ interface Copying extends ZookeeperMemberToCopyFrom, DecodeArchiveOptions {
 /** A copy of ZooKeeper's files up to this size is kept in memory, which costs less than fetching it twice. */
 const smallCopyBytes = 16 * 1024 * 1024
 
-/** Decodes the copy while it is streamed. `query` runs once the copy is known to be exact, and may reject it. */
+/** Decodes the copy while it is streamed. `fetchServerFacts` runs once the copy is known to be exact, and may reject it. */
 function decodeCopy(
   ctx: ClusterContext,
-  stdout: AsyncIterable<Uint8Array>,
+  archiveStream: AsyncIterable<Uint8Array>,
   { from, marks, fuzzEnd, version, copyAgain }: Copying,
-  query: (exactAt: bigint, copy: ZookeeperArchiveSummary) => Promise<ServerFacts>,
+  fetchServerFacts: (exactZxid: bigint, archiveSummary: ZookeeperArchiveSummary) => Promise<ServerFacts>,
 ): ObjectSource {
   const maxKeptBytes = serverVersionHasTreeDigest(version) === false ? 0 : smallCopyBytes
-  const { stream, result } = decodeWhileCopying(stdout, async copy => {
-    const summary = await decodeArchiveAndCheckTreeDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
+  const { stream, result } = decodeWhileCopying(archiveStream, async streamCopy => {
+    const summary = await decodeArchiveAndCheckTreeDigest(streamCopy, { fuzzEnd, maxKeptBytes, copyAgain }).catch(
       (error: unknown) => {
         if (!(error instanceof TreeDigestMismatchError)) throw error
         markMemberAsBadCopySource(ctx, from)
@@ -166,7 +166,7 @@ function decodeCopy(
       from,
       snapshotZxid: formatHex(summary.snapshotZxid),
       exactAt: formatHex(exactAt),
-      ...(await query(exactAt, summary)),
+      ...(await fetchServerFacts(exactAt, summary)),
       ...(summary.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: summary.znodesInLogs }),
       znodesInSnapshot: summary.znodesInSnapshot,
       transactions: summary.records,
@@ -185,7 +185,7 @@ const commitTimeoutMs = 10_000
  * server's log may hold proposals that a new leader rolls back.
  */
 async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactAt: bigint): Promise<void> {
-  const deadline = performance.now() + commitTimeoutMs
+  const deadlineMs = performance.now() + commitTimeoutMs
   for (;;) {
     const { zxid } = await fetchZookeeperState(ctx, node)
     if (zxid >> 32n !== exactAt >> 32n) {
@@ -194,7 +194,7 @@ async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactAt: 
       )
     }
     if (zxid >= exactAt) return
-    if (performance.now() > deadline)
+    if (performance.now() > deadlineMs)
       throw new OperationError(`${node} has ${formatHex(exactAt)} in its log but has applied only ${formatHex(zxid)}`)
     await wait(200)
   }

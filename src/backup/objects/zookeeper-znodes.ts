@@ -12,8 +12,8 @@ import type { ObjectContentFields, ObjectContentOfKind } from '../../store/conte
 import { chooseZookeeperMemberToCopyFrom } from './choose-zookeeper-member.ts'
 import type { ObjectSourceOpener } from './object-source.ts'
 
-export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, object, signal) => {
-  const { from, marks } = await chooseZookeeperMemberToCopyFrom(ctx, object, signal)
+export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, plannedObject, signal) => {
+  const { from, marks } = await chooseZookeeperMemberToCopyFrom(ctx, plannedObject, signal)
   const { version } = await fetchZookeeperState(ctx, from)
   const copy = await dumpAllZnodesThroughApi(work => withBatchClient(ctx, work, { masters: [from], signal }), signal, {
     mayWatch: !/^3\.[0-5]\./.test(version ?? ''),

@@ -23,18 +23,18 @@ export async function findUploadsOutsideIncompleteBackups(
   cluster: ClusterNameAndId,
   { leftovers }: Pick<BackupListing, 'leftovers'>,
 ): Promise<readonly { readonly key: string; readonly since: Date }[]> {
-  const folders = new Set(leftovers.map(({ backup }) => backup))
+  const incompleteBackupNames = new Set(leftovers.map(({ backup }) => backup))
   return (await Array.fromAsync(store.unfinished(`${cluster.name}/`))).filter(
-    ({ key }) => !folders.has(key.split('/')[1] ?? ''),
+    ({ key }) => !incompleteBackupNames.has(key.split('/')[1] ?? ''),
   )
 }
 
 /** Returns the uploads that the plan names and that have not been written to since. */
 async function findStaleUploads(
-  { keys, olderThan, store: location }: ActionOf<'discard-uploads'>,
+  { keys, olderThan, store: storeLocation }: ActionOf<'discard-uploads'>,
   ctx: ClusterContext,
 ) {
-  const store = await openStoreNamedInPlan(ctx, location)
+  const store = await openStoreNamedInPlan(ctx, storeLocation)
   const uploads = await Array.fromAsync(store.unfinished(`${ctx.file.cluster.name}/`))
   return uploads.filter(({ key, since }) => keys.includes(key) && Date.now() - since.getTime() >= olderThan * 1000)
 }

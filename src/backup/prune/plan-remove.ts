@@ -33,7 +33,7 @@ export async function planRemoveBackup(
   const store = await ctx.store()
   const { cluster } = ctx.file
   const backup = await resolveBackupName(ctx, backupName)
-  const digest = await digestOf(ctx, backup)
+  const manifestHash = await digestOf(ctx, backup)
   const result = await readManifest(store, cluster.name, backup)
   if ('manifest' in result && result.manifest.cluster.id !== cluster.id) {
     throw new DcosctlError('REFUSED', {
@@ -45,34 +45,34 @@ export async function planRemoveBackup(
     store: store.where,
     cluster,
     backup,
-    manifest: digest,
+    manifest: manifestHash,
     user: whoami().user,
     reason,
   })
   if (!('manifest' in result)) return { plan, preview: `${backup} is damaged: ${result.problem}\n`, warning: '' }
   const { assessed } = await (await getBackupCatalog(ctx)).all()
-  const entry = assessed.find(candidate => candidate.backup === backup)
-  const losses = entry
+  const entry = assessed.find(listedBackup => listedBackup.backup === backup)
+  const impactWarnings = entry
     ? describeRemovalImpact(entry, assessed, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id], new Date())
     : []
-  const lines =
-    losses.length > 0
+  const warningLines =
+    impactWarnings.length > 0
       ? [
-          `Warning: ${losses.join(' ')}`,
+          `Warning: ${impactWarnings.join(' ')}`,
           suggestInStore(getStoreName(ctx), suggest`See what is left:  dcosctl backup list`),
         ]
       : []
-  const warning = lines
+  const warning = warningLines
     .flatMap(wrapReportLine)
-    .map(line => `${line}\n`)
+    .map(warningLine => `${warningLine}\n`)
     .join('')
   return { plan, preview: `${entry ? formatBackupDetails(entry) : backup}\n`, warning }
 }
 
 async function digestOf(ctx: ClusterContext, backup: string): Promise<string> {
   const store = await ctx.store()
-  const digest = await hashStoredManifestFile(store, ctx.file.cluster, backup)
-  if (digest !== undefined) return digest
+  const manifestHash = await hashStoredManifestFile(store, ctx.file.cluster, backup)
+  if (manifestHash !== undefined) return manifestHash
   throw new DcosctlError('CHECK_FAILED', {
     what: `There is no backup ${backup} in ${store.where}.`,
     state: 'Nothing was changed.',
@@ -91,23 +91,23 @@ function describeRemovalImpact(
   now: Date,
 ): readonly string[] {
   const { backup, problem } = target
-  const goodBackups = backups.filter(candidate => !candidate.problem)
-  const otherBackups = goodBackups.filter(candidate => candidate !== target)
-  if (!problem && otherBackups.length === 0) return [`${backup} is the ONLY good backup in this store.`]
+  const goodBackups = backups.filter(listedBackup => !listedBackup.problem)
+  const otherGoodBackups = goodBackups.filter(goodBackup => goodBackup !== target)
+  if (!problem && otherGoodBackups.length === 0) return [`${backup} is the ONLY good backup in this store.`]
   const newestNotes = goodBackups.at(-1) === target ? [`${backup} is the NEWEST good backup in this store.`] : []
-  const lastWayText = `${newestNotes.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
-  const lostKinds = allRestoreKinds.filter(
-    kind => mayBeRestorable(target, kind) && !otherBackups.some(candidate => mayBeRestorable(candidate, kind)),
+  const lastWayBackPrefix = `${newestNotes.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
+  const lostRestoreKinds = allRestoreKinds.filter(
+    kind => mayBeRestorable(target, kind) && !otherGoodBackups.some(otherBackup => mayBeRestorable(otherBackup, kind)),
   )
-  if (lostKinds.length > 0)
+  if (lostRestoreKinds.length > 0)
     return [
       ...newestNotes,
-      `${lastWayText} no other good backup restores ${formatFullList(lostKinds.map(kind => restoreTargetLabels[kind]))}.`,
+      `${lastWayBackPrefix} no other good backup restores ${formatFullList(lostRestoreKinds.map(restoreKind => restoreTargetLabels[restoreKind]))}.`,
     ]
   // Find a protected restore point that depends on this backup. The newest backup is the best candidate for nearly
   // every one, so it counts only if it is the sole candidate.
   const way = [...findUpgradeRestorePoints(backups, now), ...findProtectedRestorePoints(goodBackups, shrinkLimit)].find(
     ({ candidates }) => candidates[0] === target && (newestNotes.length === 0 || candidates.length === 1),
   )
-  return way ? [...newestNotes, `${lastWayText} prune keeps it (${way.reason}).`] : newestNotes
+  return way ? [...newestNotes, `${lastWayBackPrefix} prune keeps it (${way.reason}).`] : newestNotes
 }

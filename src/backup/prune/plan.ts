@@ -46,53 +46,53 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
     })
   }
   const { keep, zone } = retention
-  const leftoversAfter = parseDuration(retention.leftoversAfter) ?? 0
+  const leftoverGraceSeconds = parseDuration(retention.leftoversAfter) ?? 0
   const store = await ctx.store()
-  const backups = await (await getBackupCatalog(ctx, { now })).all()
+  const backupListing = await (await getBackupCatalog(ctx, { now })).all()
   const rules = getPruneRules(ctx, retention)
-  const byRules = decideRetention(backups.assessed, rules, now)
-  const isOld = (writtenAt: Date) => now.getTime() - writtenAt.getTime() >= leftoversAfter * 1000
-  const age = (writtenAt: Date) => formatAge(writtenAt, now, 1)
-  const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, byRules.decisions)
+  const retentionResult = decideRetention(backupListing.assessed, rules, now)
+  const isPastGracePeriod = (writtenAt: Date) => now.getTime() - writtenAt.getTime() >= leftoverGraceSeconds * 1000
+  const formatWriteAge = (writtenAt: Date) => formatAge(writtenAt, now, 1)
+  const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, retentionResult.decisions)
   const remove = decisions.filter(({ isKept }) => !isKept)
-  const keptByStoreTime = keptAtLastWrite(backups, rules, now)
-  const doubtfulNames = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
-  const oldLeftovers = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
-  const uploads = (await findUploadsOutsideIncompleteBackups(store, cluster, backups)).filter(({ since }) =>
-    isOld(since),
+  const keptByStoreTime = keptAtLastWrite(backupListing, rules, now)
+  const clockDependentBackups = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
+  const oldLeftovers = backupListing.leftovers.filter(({ lastWrite }) => isPastGracePeriod(lastWrite))
+  const staleUploads = (await findUploadsOutsideIncompleteBackups(store, cluster, backupListing)).filter(({ since }) =>
+    isPastGracePeriod(since),
   )
   const removalCaveat = await store.staysAfterRemoval()
   const plan = buildPruneBackupsPlan({
     cluster,
     store: store.where,
     rules: { keep, zone },
-    leftoversAfterSeconds: leftoversAfter,
+    leftoversAfterSeconds: leftoverGraceSeconds,
     remove,
     leftovers: oldLeftovers.map(({ backup, bytes, lastWrite }) => ({
       backup,
-      what: `${formatBytes(bytes)}, last write ${age(lastWrite)} ago`,
+      what: `${formatBytes(bytes)}, last write ${formatWriteAge(lastWrite)} ago`,
     })),
-    uploads: [...new Set(uploads.map(({ key }) => key))],
+    uploads: [...new Set(staleUploads.map(({ key }) => key))],
     notes: [
       ...omitFalse(
         remove.length > 0 &&
-          byRules.reliedOn.length > 0 &&
-          `Before anything is deleted, dcosctl reads back ${formatShortList(byRules.reliedOn.map(({ backup }) => backup))}`,
-        doubtfulNames.length > 0 &&
-          `The days for which ${formatShortList(doubtfulNames)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
+          retentionResult.reliedOn.length > 0 &&
+          `Before anything is deleted, dcosctl reads back ${formatShortList(retentionResult.reliedOn.map(({ backup }) => backup))}`,
+        clockDependentBackups.length > 0 &&
+          `The days for which ${formatShortList(clockDependentBackups)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
       ),
-      ...notesOnKept(backups),
-      ...backups.leftovers
-        .filter(({ lastWrite }) => !isOld(lastWrite))
+      ...notesOnKept(backupListing),
+      ...backupListing.leftovers
+        .filter(({ lastWrite }) => !isPastGracePeriod(lastWrite))
         .map(
           ({ backup, lastWrite }) =>
-            `${backup} is incomplete: interrupted or still being written. Last write ${age(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
+            `${backup} is incomplete: interrupted or still being written. Last write ${formatWriteAge(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
         ),
       ...omitFalse(removalCaveat?.message ?? false, areLocksHidden && hiddenLocks),
     ],
   })
-  const takenAt = new Map(backups.assessed.map(entry => [entry.backup, entry.takenAt]))
-  return { plan, decisions, takenAt, inDoubt: new Set(doubtfulNames) }
+  const takenAt = new Map(backupListing.assessed.map(assessedBackup => [assessedBackup.backup, assessedBackup.takenAt]))
+  return { plan, decisions, takenAt, inDoubt: new Set(clockDependentBackups) }
 }
 
 /**
@@ -115,37 +115,37 @@ async function respectObjectLocks(
   store: Store,
   decisions: readonly RetentionDecision[],
 ): Promise<{ readonly decisions: readonly RetentionDecision[]; readonly areLocksHidden: boolean }> {
-  const locks = await mapParallel(decisions, maxConcurrentStoreRequests, async ({ isKept, backup }) =>
+  const lockExpiries = await mapParallel(decisions, maxConcurrentStoreRequests, async ({ isKept, backup }) =>
     isKept ? undefined : store.keptUntil(getBackupFolder(file.cluster, backup) + manifestFileName),
   )
   return {
     decisions: decisions.map((decision, index) => {
-      const reason = describeObjectLocks([locks[index]])
-      return reason === undefined ? decision : { ...decision, isKept: true, because: reason }
+      const lockReason = describeObjectLocks([lockExpiries[index]])
+      return lockReason === undefined ? decision : { ...decision, isKept: true, because: lockReason }
     }),
-    areLocksHidden: locks.includes('unknown'),
+    areLocksHidden: lockExpiries.includes('unknown'),
   }
 }
 
 function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): readonly string[] {
-  const notCounted = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
-  const newestGood = assessed.findLast(({ problem }) => !problem)
+  const problemBackups = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
+  const newestGoodBackup = assessed.findLast(({ problem }) => !problem)
   // A flawed but restorable backup may be the best available until a newer good backup exists.
-  const areReplaced =
-    newestGood &&
-    assessed.every(entry => !isFlawedButRestorable(entry) || compareBackupsOldestFirst(newestGood, entry) > 0)
+  const areFlawedSuperseded =
+    newestGoodBackup &&
+    assessed.every(entry => !isFlawedButRestorable(entry) || compareBackupsOldestFirst(newestGoodBackup, entry) > 0)
   return omitFalse(
-    ...notCounted.map(
+    ...problemBackups.map(
       ({ backup, kind, why }) =>
         `${backup} is ${kind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${why}`,
     ),
-    notCounted.some(({ kind }) => kind === 'untrusted') &&
+    problemBackups.some(({ kind }) => kind === 'untrusted') &&
       "If one of them is yours, sign it (--all signs all that have no signature):  dcosctl backup sign NAME --reason '…'",
-    notCounted.length > 0 &&
-      (areReplaced
+    problemBackups.length > 0 &&
+      (areFlawedSuperseded
         ? "When you no longer need one of them, delete it:  dcosctl backup remove NAME --reason '…'"
         : 'Delete none of them before you have a newer good backup:  dcosctl backup'),
-    notCounted.some(({ kind }) => kind === 'dated-in-future') &&
+    problemBackups.some(({ kind }) => kind === 'dated-in-future') &&
       'Compare the clocks of this host and the store:  timedatectl',
     ...damaged.map(({ backup, why }) => `${backup} is kept: its manifest is damaged: ${why}`),
     ...archived.map(({ backup }) => `${backup} is kept: it is archived`),
@@ -161,13 +161,13 @@ export function formatPruneTable({ plan, decisions, takenAt, inDoubt }: PrunePla
     inDoubt.has(backup) ? `${because}; only if the store's clock agrees` : because,
   ])
   const cleanupTitles = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
-  const lines = [...cleanupTitles, ...plan.notes.map(parseStoredSuggestion)].flatMap(line =>
-    wrapReportLine(typeof line === 'string' ? `${line}.` : line),
+  const footerLines = [...cleanupTitles, ...plan.notes.map(parseStoredSuggestion)].flatMap(footerNote =>
+    wrapReportLine(typeof footerNote === 'string' ? `${footerNote}.` : footerNote),
   )
-  const head = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([action]) => action === 'delete').length} of ${rows.length} will be deleted.`
+  const headline = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([keepOrDelete]) => keepOrDelete === 'delete').length} of ${rows.length} will be deleted.`
   return [
-    head,
+    headline,
     ...(rows.length === 0 ? [] : ['', formatTable(['', 'backup', 'age', 'reason'], rows, [6, 23, 9], false)]),
-    ...(lines.length === 0 ? [] : ['', ...lines]),
+    ...(footerLines.length === 0 ? [] : ['', ...footerLines]),
   ].join('\n')
 }

@@ -32,9 +32,9 @@ const getCachesByStore = oncePerContext(() => new Map<ClusterContext['store'], P
 const getCache = (ctx: ClusterContext): PruneCache =>
   getOrCreate(getCachesByStore(ctx), ctx.store, () => ({ cache: createBackupMetadataCache(), readBacks: new Map() }))
 
-export const getPruneRules = ({ file }: Pick<ClusterContext, 'file'>, rules: RetentionRules): PruneRules => ({
-  keep: rules.keep,
-  zone: rules.zone,
+export const getPruneRules = ({ file }: Pick<ClusterContext, 'file'>, retentionRules: RetentionRules): PruneRules => ({
+  keep: retentionRules.keep,
+  zone: retentionRules.zone,
   shrinkLimit: file.checks.limits[backupShrinkCheckIdAndDefault.id],
 })
 
@@ -46,29 +46,29 @@ export async function recheckReasonToKeepBackup(
   ctx: ClusterContext,
   store: Store,
   { backup, rules }: { readonly backup: string; readonly rules: RetentionRules },
-  log: (text: string) => void,
+  log: (logMessage: string) => void,
 ): Promise<string | undefined> {
   const memory = getCache(ctx)
   const { cache, readBacks } = memory
   const listed = (await (await getBackupCatalog({ ...ctx, store: async () => store }, { cache })).all()).assessed
 
-  const decide = (now: Date, isUnreadable: (result: ReadBack | undefined) => boolean) => {
-    const backups = listed.map(candidate => {
-      const result = readBacks.get(candidate.backup)
-      return result?.kind === 'damaged' || result?.kind === 'gone'
-        ? { ...candidate, problem: createDamageProblem(result.reason) }
-        : candidate
+  const decideRetentionAt = (now: Date, isUnreadable: (readResult: ReadBack | undefined) => boolean) => {
+    const reassessedBackups = listed.map(listedBackup => {
+      const readResult = readBacks.get(listedBackup.backup)
+      return readResult?.kind === 'damaged' || readResult?.kind === 'gone'
+        ? { ...listedBackup, problem: createDamageProblem(readResult.reason) }
+        : listedBackup
     })
     const unreadable = new Set(listed.flatMap(entry => (isUnreadable(readBacks.get(entry.backup)) ? entry.backup : [])))
-    const { decisions, reliedOn } = decideRetention(backups, getPruneRules(ctx, rules), now, unreadable)
-    const decision = decisions.find(entry => entry.backup === backup)
-    const notCounted = backups.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
+    const { decisions, reliedOn } = decideRetention(reassessedBackups, getPruneRules(ctx, rules), now, unreadable)
+    const decision = decisions.find(backupDecision => backupDecision.backup === backup)
+    const notCounted = reassessedBackups.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
     return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : notCounted }
   }
   const findReasonToKeep = async (now: Date): Promise<string | undefined> => {
     for (;;) {
-      const { reason, reliedOn } = decide(now, result => result?.kind === 'unreadable')
-      const unreadEntry = reliedOn.find(entry => !readBacks.has(entry.backup))
+      const { reason, reliedOn } = decideRetentionAt(now, readResult => readResult?.kind === 'unreadable')
+      const unreadEntry = reliedOn.find(reliedOnBackup => !readBacks.has(reliedOnBackup.backup))
       if (reason !== undefined || !unreadEntry) return reason
       log(`reading back ${unreadEntry.backup}`)
       readBacks.set(unreadEntry.backup, await readBack(ctx, store, unreadEntry))
@@ -79,10 +79,10 @@ export async function recheckReasonToKeepBackup(
   if (reason !== undefined) return reason
   // This host's clock may be ahead of the store's. Reading the store's clock needs a write, so do it only if an earlier
   // time could keep the backup.
-  if (decide(new Date(0), result => result?.kind !== 'intact').reason === undefined) return undefined
+  if (decideRetentionAt(new Date(0), readResult => readResult?.kind !== 'intact').reason === undefined) return undefined
   memory.storeTime ??= readStoreClock(store)
-  const storeReason = await findReasonToKeep((await memory.storeTime) ?? new Date())
-  return storeReason && `${storeReason}, by the store's clock`
+  const storeClockReason = await findReasonToKeep((await memory.storeTime) ?? new Date())
+  return storeClockReason && `${storeClockReason}, by the store's clock`
 }
 
 /**
@@ -107,7 +107,7 @@ async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }:
 export const getBackupsThatFailedReadBack = (
   ctx: ClusterContext,
 ): readonly { readonly backup: string; readonly message: string }[] =>
-  [...getCache(ctx).readBacks].flatMap(([backup, result]) => {
-    if (result.kind === 'damaged') return { backup, message: `is damaged: ${result.reason}` }
-    return result.kind === 'unreadable' ? { backup, message: `can't be read back: ${result.reason}` } : []
+  [...getCache(ctx).readBacks].flatMap(([backup, readResult]) => {
+    if (readResult.kind === 'damaged') return { backup, message: `is damaged: ${readResult.reason}` }
+    return readResult.kind === 'unreadable' ? { backup, message: `can't be read back: ${readResult.reason}` } : []
   })

@@ -16,10 +16,10 @@ import type { Store } from '../../store/store.ts'
 import { recheckReasonToKeepBackup } from './read-back.ts'
 
 async function probeBackupFolder(
-  { backup, store: location }: { readonly backup: string; readonly store: string },
+  { backup, store: storeLocation }: { readonly backup: string; readonly store: string },
   ctx: ClusterContext,
 ) {
-  const store = await openStoreNamedInPlan(ctx, location)
+  const store = await openStoreNamedInPlan(ctx, storeLocation)
   for await (const _ of store.list(getBackupFolder(ctx.file.cluster, backup))) return 'absent'
   return 'in-place'
 }
@@ -27,8 +27,8 @@ async function probeBackupFolder(
 export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
   probe: probeBackupFolder,
 
-  async perform({ backup, rules, store: location }, ctx, { log }) {
-    const store = await openStoreNamedInPlan(ctx, location)
+  async perform({ backup, rules, store: storeLocation }, ctx, { log }) {
+    const store = await openStoreNamedInPlan(ctx, storeLocation)
     const { cluster } = ctx.file
     const result = await readManifest(store, cluster.name, backup)
     if ('manifest' in result) {
@@ -46,35 +46,35 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
 export const removeNamedBackupHandler: ActionHandler<'remove-named-backup'> = {
   probe: probeBackupFolder,
 
-  async perform({ store: location, backup, manifest }, ctx) {
-    const store = await openStoreNamedInPlan(ctx, location)
+  async perform({ store: storeLocation, backup, manifest }, ctx) {
+    const store = await openStoreNamedInPlan(ctx, storeLocation)
     const { cluster } = ctx.file
-    const hash = await hashStoredManifestFile(store, cluster, backup)
+    const manifestHash = await hashStoredManifestFile(store, cluster, backup)
     // If the manifest is gone, we removed it before we were interrupted.
-    if (hash !== undefined && hash !== manifest) throw backupReplacedSincePlanningError(backup)
-    const removal = await removeBackupUnlessLocked(store, cluster, backup)
-    if (removal.kind === 'locked') throw new OperationError(`${backup} is ${removal.reason}`)
-    return `${removal.objects} objects`
+    if (manifestHash !== undefined && manifestHash !== manifest) throw backupReplacedSincePlanningError(backup)
+    const removalResult = await removeBackupUnlessLocked(store, cluster, backup)
+    if (removalResult.kind === 'locked') throw new OperationError(`${backup} is ${removalResult.reason}`)
+    return `${removalResult.objects} objects`
   },
 }
 
 export const removeIncompleteBackupHandler: ActionHandler<'remove-leftover'> = {
-  async probe({ backup, store: location }, ctx) {
-    const store = await openStoreNamedInPlan(ctx, location)
+  async probe({ backup, store: storeLocation }, ctx) {
+    const store = await openStoreNamedInPlan(ctx, storeLocation)
     const folder = getBackupFolder(ctx.file.cluster, backup)
     for await (const _ of store.list(folder)) return 'absent'
     for await (const _ of store.unfinished(folder)) return 'absent'
     return 'in-place'
   },
 
-  async perform({ backup, store: location, olderThan }, ctx) {
-    const store = await openStoreNamedInPlan(ctx, location)
+  async perform({ backup, store: storeLocation, olderThan }, ctx) {
+    const store = await openStoreNamedInPlan(ctx, storeLocation)
     const { cluster } = ctx.file
     // Ask for the manifest itself, because listings may lag behind.
-    const result = await readManifest(store, cluster.name, backup)
-    if ('manifest' in result || !result.missing) return 'not deleted: it is a complete backup'
+    const manifestResult = await readManifest(store, cluster.name, backup)
+    if ('manifest' in manifestResult || !manifestResult.missing) return 'not deleted: it is a complete backup'
     const leftover = (await listBackupFolders(store, cluster.name)).find(
-      folder => folder.backup === backup && !folder.written,
+      listedFolder => listedFolder.backup === backup && !listedFolder.written,
     )
     if (leftover === undefined) return 'gone'
     if (Date.now() - leftover.lastWrite.getTime() < olderThan * 1000)
@@ -92,9 +92,9 @@ type Removal =
 /** Removes the folder of a backup, unless the store itself protects it from deletion. */
 async function removeBackupUnlessLocked(store: Store, cluster: ClusterNameAndId, backup: string): Promise<Removal> {
   const objects = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
-  const keys = objects.map(({ key }) => key)
-  const reason = await findObjectLockReason(store, keys)
+  const objectKeys = objects.map(({ key }) => key)
+  const reason = await findObjectLockReason(store, objectKeys)
   if (reason !== undefined) return { kind: 'locked', reason }
   await deleteBackup(store, cluster, backup)
-  return { kind: 'removed', objects: keys.length, bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0) }
+  return { kind: 'removed', objects: objectKeys.length, bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0) }
 }

@@ -33,30 +33,30 @@ export function findProtectedRestorePoints(
 }
 
 const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] =>
-  allRestoreKinds.flatMap(kind => {
-    const usableBackups = newestFirst.filter(backup => mayBeRestorable(backup, kind))
-    const reason = `newest that restores ${restoreTargetLabels[kind]}`
+  allRestoreKinds.flatMap(restoreKind => {
+    const usableBackups = newestFirst.filter(backup => mayBeRestorable(backup, restoreKind))
+    const reason = `newest that restores ${restoreTargetLabels[restoreKind]}`
     return [
       { reason, candidates: usableBackups },
       {
         reason: `${reason} without a doubt`,
-        candidates: usableBackups.filter(backup => getRestoreVerdict(backup, kind).but === undefined),
+        candidates: usableBackups.filter(backup => getRestoreVerdict(backup, restoreKind).but === undefined),
       },
     ]
   })
 
 function forEachPart(newestFirst: readonly AssessedBackup[]): readonly ProtectedRestorePoint[] {
   // Track files per master only if the newest backup has gaps. Otherwise a master that it lacks has left the cluster.
-  const isPerMaster = (newestFirst[0]?.gaps.length ?? 0) > 0
+  const tracksFilesPerMaster = (newestFirst[0]?.gaps.length ?? 0) > 0
   const partOf = (object: BackupObject): string => {
-    if (isPerMaster && hasObjectKind(object, 'node-files')) return `files of ${object.content.from}`
+    if (tracksFilesPerMaster && hasObjectKind(object, 'node-files')) return `files of ${object.content.from}`
     // ZooKeeper's files contain everything that a copy through the API does, so both count as one part.
     return isZookeeperObjectKind(object.content.kind) ? 'ZooKeeper' : object.content.kind
   }
   const parts = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
-  return [...Map.groupBy(parts, ({ part }) => part)].map(([part, group]) => ({
-    reason: `newest that has ${part}`,
-    candidates: group.map(({ one }) => one),
+  return [...Map.groupBy(parts, ({ part }) => part)].map(([partName, pairsOfPart]) => ({
+    reason: `newest that has ${partName}`,
+    candidates: pairsOfPart.map(({ one }) => one),
   }))
 }
 
@@ -64,17 +64,17 @@ function beforeLosses(
   goodBackups: readonly AssessedBackup[],
   shrinkLimit: number | undefined,
 ): readonly ProtectedRestorePoint[] {
-  const backupsByFigure: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
+  const backupsByCountKind: Record<BackupCountKind, AssessedBackup[]> = { znodes: [], apps: [] }
   return goodBackups.flatMap(laterBackup => {
-    const figures = [...getBackupZnodeAndAppCounts(laterBackup.manifest).keys()]
-    const points = figures.flatMap(figure => {
-      const last = backupsByFigure[figure].slice(-1).map(({ manifest }) => manifest)
+    const countKinds = [...getBackupZnodeAndAppCounts(laterBackup.manifest).keys()]
+    const restorePoints = countKinds.flatMap(figure => {
+      const last = backupsByCountKind[figure].slice(-1).map(({ manifest }) => manifest)
       const isLoss = findBackupShrinkage(laterBackup.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
       const reason = `the last before ${laterBackup.backup}, which is much smaller`
-      return isLoss ? { reason, candidates: backupsByFigure[figure].toReversed() } : []
+      return isLoss ? { reason, candidates: backupsByCountKind[figure].toReversed() } : []
     })
-    for (const figure of figures) backupsByFigure[figure].push(laterBackup)
-    return points
+    for (const countKind of countKinds) backupsByCountKind[countKind].push(laterBackup)
+    return restorePoints
   })
 }
 
@@ -82,10 +82,10 @@ function beforeLosses(
  * Protects the backup with the highest zxid. If every clock was wrong, only the zxid shows which backup is the newest.
  */
 function withNewestState(newestFirst: readonly AssessedBackup[]): ProtectedRestorePoint {
-  const zxidOf = ({ manifest }: AssessedBackup) => getBackupZxid(manifest) ?? -1n
+  const getZxid = ({ manifest }: AssessedBackup) => getBackupZxid(manifest) ?? -1n
   return {
     reason: "has ZooKeeper's highest zxid",
-    candidates: newestFirst.toSorted((a, b) => Number(zxidOf(b) - zxidOf(a))),
+    candidates: newestFirst.toSorted((a, b) => Number(getZxid(b) - getZxid(a))),
   }
 }
 
@@ -112,12 +112,12 @@ export function findUpgradeRestorePoints(
     // An ensemble's backups don't record the version of each member.
     const lacksVersions = versionsOf(preUpgrade) === ''
     const showsEnd = lacksVersions ? isComplete : showsOneVersion
-    const event = lacksVersions ? 'the next complete backup' : 'all masters run one version'
+    const upgradeEndText = lacksVersions ? 'the next complete backup' : 'all masters run one version'
     const postUpgrade = signed.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && showsEnd(backup))
     const keepUntil = postUpgrade && new Date(postUpgrade.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
     if (keepUntil && keepUntil <= now) return []
-    const end = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${event}`
-    const candidates = signed.filter(
+    const end = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${upgradeEndText}`
+    const rollbackCandidates = signed.filter(
       backup =>
         !backup.problem &&
         compareBackupsOldestFirst(backup, preUpgrade) <= 0 &&
@@ -125,7 +125,7 @@ export function findUpgradeRestorePoints(
         mayBeRestorable(backup, 'zookeeper'),
     )
     const reason = `the way back from an upgrade: kept until ${end}`
-    return { reason, candidates: candidates.toReversed(), settledBy: postUpgrade?.backup }
+    return { reason, candidates: rollbackCandidates.toReversed(), settledBy: postUpgrade?.backup }
   })
 }
 
@@ -144,11 +144,11 @@ const showsOneVersion = ({ manifest }: AssessedBackup): boolean =>
  * of an upgrade, and not every upgrade is made with dcosctl.
  */
 function lastOfTheirVersion(signedBackups: readonly AssessedBackup[]): readonly AssessedBackup[] {
-  const backups: AssessedBackup[] = []
+  const preUpgradeBackups: AssessedBackup[] = []
   let lastBackup: AssessedBackup | undefined
-  for (const candidate of signedBackups.filter(backup => versionsOf(backup) !== '')) {
-    if (lastBackup && versionsOf(candidate) !== versionsOf(lastBackup)) backups.push(lastBackup)
-    if (showsOneVersion(candidate)) lastBackup = candidate
+  for (const versionedBackup of signedBackups.filter(backup => versionsOf(backup) !== '')) {
+    if (lastBackup && versionsOf(versionedBackup) !== versionsOf(lastBackup)) preUpgradeBackups.push(lastBackup)
+    if (showsOneVersion(versionedBackup)) lastBackup = versionedBackup
   }
-  return backups
+  return preUpgradeBackups
 }

@@ -28,20 +28,20 @@ export function decideRetention(
 ): RetentionResult {
   const sortedBackups = backups.toSorted(compareBackupsOldestFirst)
   const goodBackups = sortedBackups.filter(({ problem }) => !problem)
-  const decisions = new Map(applyRetention(goodBackups, rules).map(decision => [decision.backup, decision]))
+  const decisionByBackup = new Map(applyRetention(goodBackups, rules).map(decision => [decision.backup, decision]))
   const reliedOn = new Set<AssessedBackup>()
 
   /** Marks a backup as kept. Returns true if it was not kept before. */
-  const keep = (backup: string, reason: string): boolean => {
-    const isNew = decisions.get(backup)?.isKept === false
-    if (isNew) decisions.set(backup, { backup, isKept: true, because: reason })
-    return isNew
+  const keep = (backup: string, keepReason: string): boolean => {
+    const isNewlyKept = decisionByBackup.get(backup)?.isKept === false
+    if (isNewlyKept) decisionByBackup.set(backup, { backup, isKept: true, because: keepReason })
+    return isNewlyKept
   }
   const keepRestorePoint = ({ reason, candidates }: ProtectedRestorePoint): boolean => {
     const holders = selectCandidatesToKeep(candidates, unreadable)
     for (const holder of holders) if (!holder.hasArchivedObjects && !unreadable.has(holder.backup)) reliedOn.add(holder)
-    const reasonFor = (index: number) => (index === 0 ? reason : `${holders[index - 1]?.backup} can't be read back`)
-    return holders.map(({ backup }, index) => keep(backup, reasonFor(index))).includes(true)
+    const getKeepReason = (index: number) => (index === 0 ? reason : `${holders[index - 1]?.backup} can't be read back`)
+    return holders.map(({ backup }, index) => keep(backup, getKeepReason(index))).includes(true)
   }
 
   for (const { settledBy, ...restorePoint } of findUpgradeRestorePoints(sortedBackups, now))
@@ -52,7 +52,7 @@ export function decideRetention(
     if (expiry && expiry > now) keep(backup, `a restore has read it: kept until ${expiry.toISOString().slice(0, 10)}`)
   }
   for (const restorePoint of findProtectedRestorePoints(goodBackups, rules.shrinkLimit)) keepRestorePoint(restorePoint)
-  return { decisions: [...decisions.values()], reliedOn: [...reliedOn] }
+  return { decisions: [...decisionByBackup.values()], reliedOn: [...reliedOn] }
 }
 
 /**
@@ -63,13 +63,13 @@ function selectCandidatesToKeep(
   candidates: readonly AssessedBackup[],
   unreadableNames: ReadonlySet<string>,
 ): readonly AssessedBackup[] {
-  const holders: AssessedBackup[] = []
+  const keptBackups: AssessedBackup[] = []
   for (const candidate of candidates) {
-    const wasArchived = holders.some(({ hasArchivedObjects }) => hasArchivedObjects)
-    holders.push(candidate)
-    if (candidate.hasArchivedObjects ? wasArchived : !unreadableNames.has(candidate.backup)) break
+    const hasKeptArchivedBackup = keptBackups.some(({ hasArchivedObjects }) => hasArchivedObjects)
+    keptBackups.push(candidate)
+    if (candidate.hasArchivedObjects ? hasKeptArchivedBackup : !unreadableNames.has(candidate.backup)) break
   }
-  return holders
+  return keptBackups
 }
 
 export interface RetentionDecision {
@@ -89,19 +89,19 @@ export function applyRetention(
   { keep, zone }: RetentionRules,
 ): readonly RetentionDecision[] {
   const newestFirst = backups.toSorted(compareBackupsOldestFirst).toReversed()
-  const rules = [
+  const ruleEvaluators = [
     keepLastRule(keep.last),
     ...periods(zone).map(({ name, of }) => keepPerPeriodRule(name, keep[name], of)),
   ]
   return newestFirst
     .map(({ backup, takenAt }, index) => {
-      const verdicts = rules.map(rule => rule(takenAt))
+      const ruleVerdicts = ruleEvaluators.map(applyRule => applyRule(takenAt))
       const keepReasons = [
-        ...verdicts.flatMap(({ keepReason: reason }) => reason ?? []),
+        ...ruleVerdicts.flatMap(({ keepReason: reason }) => reason ?? []),
         ...(index === 0 ? ['newest that is signed and verified'] : []),
       ]
-      const reasons = keepReasons.length > 0 ? keepReasons : verdicts.flatMap(({ not }) => not ?? [])
-      return { backup, isKept: keepReasons.length > 0, because: reasons.join('; ') }
+      const decisionReasons = keepReasons.length > 0 ? keepReasons : ruleVerdicts.flatMap(({ not }) => not ?? [])
+      return { backup, isKept: keepReasons.length > 0, because: decisionReasons.join('; ') }
     })
     .toReversed()
 }
@@ -110,10 +110,10 @@ export function applyRetention(
 type RetentionRule = (takenAt: Date) => { readonly keepReason?: string; readonly not?: string }
 
 function keepLastRule(keepCount: number): RetentionRule {
-  let count = 0
+  let seenCount = 0
   return () => {
-    count++
-    if (count <= keepCount) return { keepReason: `last ${keepCount}` }
+    seenCount++
+    if (seenCount <= keepCount) return { keepReason: `last ${keepCount}` }
     return keepCount > 0 ? { not: `not among the last ${keepCount}` } : {}
   }
 }
@@ -122,21 +122,21 @@ function keepPerPeriodRule(name: string, wanted: number, getPeriod: (takenAt: Da
   const visited = new Set<string>()
   return takenAt => {
     const period = getPeriod(takenAt)
-    const isNewest = !visited.has(period)
+    const isNewestInPeriod = !visited.has(period)
     visited.add(period)
-    if (isNewest && visited.size <= wanted) return { keepReason: `${name} ${period}` }
+    if (isNewestInPeriod && visited.size <= wanted) return { keepReason: `${name} ${period}` }
     if (wanted === 0) return {}
     return { not: visited.size > wanted ? `${name}: beyond the last ${wanted}` : `${name}: a newer one of ${period}` }
   }
 }
 
-function periods(zone: string) {
-  const day = dayIn(zone)
+function periods(timeZone: string) {
+  const formatDay = dayIn(timeZone)
   return [
-    { name: 'daily', of: day },
-    { name: 'weekly', of: (takenAt: Date) => weekOf(day(takenAt)) },
-    { name: 'monthly', of: (takenAt: Date) => day(takenAt).slice(0, 7) },
-    { name: 'yearly', of: (takenAt: Date) => day(takenAt).slice(0, 4) },
+    { name: 'daily', of: formatDay },
+    { name: 'weekly', of: (takenAt: Date) => weekOf(formatDay(takenAt)) },
+    { name: 'monthly', of: (takenAt: Date) => formatDay(takenAt).slice(0, 7) },
+    { name: 'yearly', of: (takenAt: Date) => formatDay(takenAt).slice(0, 4) },
   ] as const
 }
 
@@ -144,16 +144,16 @@ function periods(zone: string) {
 function dayIn(zone: string): (takenAt: Date) => string {
   const format = new Intl.DateTimeFormat('en-US', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })
   return takenAt => {
-    const parts = new Map(format.formatToParts(takenAt).map(({ type, value }) => [type, value]))
-    return `${parts.get('year')?.padStart(4, '0')}-${parts.get('month')}-${parts.get('day')}`
+    const datePartByType = new Map(format.formatToParts(takenAt).map(({ type, value }) => [type, value]))
+    return `${datePartByType.get('year')?.padStart(4, '0')}-${datePartByType.get('month')}-${datePartByType.get('day')}`
   }
 }
 
 const dayMs = 24 * 60 * 60 * 1000
 
 /** Returns the ISO 8601 week of a day. Weeks begin on Monday, and belong to the year that has their Thursday. */
-function weekOf(day: string): string {
-  const midnight = new Date(`${day}T00:00:00Z`)
+function weekOf(isoDate: string): string {
+  const midnight = new Date(`${isoDate}T00:00:00Z`)
   const thursday = new Date(midnight.getTime() + (3 - ((midnight.getUTCDay() + 6) % 7)) * dayMs)
   const year = thursday.getUTCFullYear()
   const week = 1 + Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / dayMs / 7)

@@ -48,12 +48,12 @@ export async function passOverEmptyBackups(ctx: BackupStoreContext, backupName: 
 export const noBackupError = (
   store: Store,
   cluster: ClusterNameAndId,
-  undelete?: VersionedBucketUndeleteHint,
+  undeleteHint?: VersionedBucketUndeleteHint,
 ): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: `There is no backup of ${cluster.name} in ${store.where}.${undelete ? ` ${undelete.says}` : ''}`,
+    what: `There is no backup of ${cluster.name} in ${store.where}.${undeleteHint ? ` ${undeleteHint.says}` : ''}`,
     state: 'Nothing was changed.',
-    next: [...(undelete ? [undelete.next] : []), suggest`take a backup:  dcosctl backup`],
+    next: [...(undeleteHint ? [undeleteHint.next] : []), suggest`take a backup:  dcosctl backup`],
   })
 
 /**
@@ -63,32 +63,32 @@ export const noBackupError = (
 export async function loadBackupManifest(ctx: BackupStoreContext, backupName: string | undefined): Promise<Manifest> {
   const store = await ctx.store()
   const { cluster } = ctx.file
-  const backup = await resolveBackupName(ctx, backupName)
-  const result = await readManifest(store, cluster.name, backup)
+  const resolvedName = await resolveBackupName(ctx, backupName)
+  const result = await readManifest(store, cluster.name, resolvedName)
   if (!('manifest' in result))
     throw unusableBackupError(
       store,
-      `${backup}: ${result.problem}.`,
+      `${resolvedName}: ${result.problem}.`,
       result.missing ? await findVersionedBucketUndeleteHint(store) : undefined,
     )
   if (result.manifest.cluster.id !== cluster.id)
-    throw unusableBackupError(store, `${backup} was taken from another cluster (${result.manifest.cluster.id}).`)
+    throw unusableBackupError(store, `${resolvedName} was taken from another cluster (${result.manifest.cluster.id}).`)
   return result.manifest
 }
 
 /** Returns a backup with everything that the store records about it. @throws the same errors as `loadBackupManifest` */
 export async function loadAssessedBackup(ctx: BackupStoreContext, name: string | undefined): Promise<AssessedBackup> {
   const catalog = await getBackupCatalog(ctx)
-  const backup = await resolveBackupName(ctx, name, catalog)
-  const entry = await catalog.get(backup)
-  if (entry?.kind === 'whole') return entry
-  await loadBackupManifest(ctx, backup) // Called only to throw the specific error.
-  throw unusableBackupError(await ctx.store(), `${backup}: the store does not list its manifest.`)
+  const resolvedName = await resolveBackupName(ctx, name, catalog)
+  const catalogEntry = await catalog.get(resolvedName)
+  if (catalogEntry?.kind === 'whole') return catalogEntry
+  await loadBackupManifest(ctx, resolvedName) // Called only to throw the specific error.
+  throw unusableBackupError(await ctx.store(), `${resolvedName}: the store does not list its manifest.`)
 }
 
-const unusableBackupError = (store: Store, message: string, undelete?: VersionedBucketUndeleteHint): DcosctlError =>
+const unusableBackupError = (store: Store, message: string, undeleteHint?: VersionedBucketUndeleteHint): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: undelete ? `${message} ${undelete.says}` : message,
+    what: undeleteHint ? `${message} ${undeleteHint.says}` : message,
     state: `Nothing was changed in ${store.where}.`,
-    next: [suggest`see all backups:  dcosctl backup list`, ...(undelete ? [undelete.next] : [])],
+    next: [suggest`see all backups:  dcosctl backup list`, ...(undeleteHint ? [undeleteHint.next] : [])],
   })

@@ -48,7 +48,7 @@ interface Elsewhere {
 }
 
 async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefined> {
-  const [mainResult, ...copies] = await Promise.all([
+  const [mainResult, ...newestPerCopyStore] = await Promise.all([
     attempt(getBackupCatalog(ctx).then(async catalog => ({ catalog, newest: await findNewestCatalogEntry(catalog) }))),
     ...listCopyStoreNames(ctx).map(async store => {
       const { value, error } = await attempt(
@@ -64,15 +64,15 @@ async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefine
     ((!mainResult.value.newest || compareBackupsOldestFirst(entry, mainResult.value.newest) > 0) &&
       !(await mainResult.value.catalog.get(entry.backup)) &&
       !(await isRemovedFromMain(ctx, entry.backup)))
-  for (const entry of copies.flat().toSorted((a, b) => compareBackupsOldestFirst(b, a)))
+  for (const entry of newestPerCopyStore.flat().toSorted((a, b) => compareBackupsOldestFirst(b, a)))
     if (await isLacked(entry)) return { ...entry, mainError: mainResult.error }
   return undefined
 }
 
 async function findNamed(ctx: BackupStoreContext, backup: string): Promise<Elsewhere | undefined> {
   if (!isBackupId(backup)) return undefined
-  const key = getBackupFolder(ctx.file.cluster, backup) + manifestFileName
-  const isIn = async (name: string) => storeHasObject(await getContextForStore(ctx, name).store(), key)
+  const manifestKey = getBackupFolder(ctx.file.cluster, backup) + manifestFileName
+  const isIn = async (name: string) => storeHasObject(await getContextForStore(ctx, name).store(), manifestKey)
   const mainResult = await attempt(isIn(mainStoreName).then(isInMain => isInMain || isRemovedFromMain(ctx, backup)))
   if (mainResult.value) return undefined
   for (const store of listCopyStoreNames(ctx))

@@ -25,22 +25,22 @@ export async function openBackupObjectPinnedByDigest(
   ctx: ClusterContext,
   source: PinnedBackupObject,
 ): Promise<OpenedBackupObject> {
-  const owner = source.cluster === undefined ? ctx : getContextForOtherCluster(ctx, source.cluster)
-  const store = await openStoreNamedInPlan(owner, source.store)
+  const sourceClusterCtx = source.cluster === undefined ? ctx : getContextForOtherCluster(ctx, source.cluster)
+  const store = await openStoreNamedInPlan(sourceClusterCtx, source.store)
   const cluster = source.cluster ?? ctx.file.cluster.name
-  const result = await readManifest(store, cluster, source.backup)
-  if (!('manifest' in result))
-    throw new OperationError(`${source.backup} can't be read from ${store.where}: ${result.problem}`)
-  if (source.manifest !== undefined && manifestDigest(result.manifest) !== source.manifest)
+  const manifestResult = await readManifest(store, cluster, source.backup)
+  if (!('manifest' in manifestResult))
+    throw new OperationError(`${source.backup} can't be read from ${store.where}: ${manifestResult.problem}`)
+  if (source.manifest !== undefined && manifestDigest(manifestResult.manifest) !== source.manifest)
     throw new OperationError(`${source.backup} no longer has the manifest of the plan (SHA-256 ${source.manifest})`)
-  const object = result.manifest.objects.find(({ name }) => name === source.object)
+  const object = manifestResult.manifest.objects.find(({ name }) => name === source.object)
   if (object?.sha256 !== source.sha256)
     throw new OperationError(
       `${source.backup} no longer has the ${source.object} of the plan (SHA-256 ${source.sha256})`,
     )
   const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
   return {
-    manifest: result.manifest,
+    manifest: manifestResult.manifest,
     object,
     plain: () => readBackupObject({ store, cluster, backup: source.backup }, object, decrypt),
   }

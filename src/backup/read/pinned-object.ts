@@ -36,30 +36,30 @@ export function pinBackupObjectsOfKind<K extends ObjectContent['kind']>(
   options: PinOptions,
 ): readonly [DigestPinnedBackupObject<K>, ...DigestPinnedBackupObject<K>[]] {
   const { backup, objects } = manifest
-  const matches = objects
+  const pinnedObjects = objects
     .filter(object => hasObjectKind(object, kind))
     .map((object): DigestPinnedBackupObject<K> => ({ source: sourceOf(store, manifest, object, options), object }))
-  const [firstMatch, ...otherMatches] = matches
+  const [firstMatch, ...otherMatches] = pinnedObjects
   if (firstMatch) return [firstMatch, ...otherMatches]
   throw refusedError(`${backup} contains no ${kind}.`, suggest`see what it contains:  dcosctl backup show ${backup}`)
 }
 
 /**
- * Pins one object. `name` has no compression or encryption suffix, e.g. `marathon/groups.json`.
+ * Pins one object. `objectName` has no compression or encryption suffix, e.g. `marathon/groups.json`.
  * @throws the same errors as `pinBackupObjectsOfKind`
  */
 export function pinBackupObjectByName(
-  store: string,
+  storeLocation: string,
   manifest: Manifest,
-  name: string,
+  objectName: string,
   options: PinOptions,
 ): PinnedBackupObject {
   const { backup, objects, absent } = manifest
-  const object = objects.find(entry => entry.name === `${name}.zst` || entry.name === `${name}.zst.age`)
-  if (object) return sourceOf(store, manifest, object, options)
-  const reason = absent.map(({ what, why: cause }) => `${what}: ${cause}`).join('; ')
+  const object = objects.find(entry => entry.name === `${objectName}.zst` || entry.name === `${objectName}.zst.age`)
+  if (object) return sourceOf(storeLocation, manifest, object, options)
+  const absentComponentsText = absent.map(({ what, why: absenceReason }) => `${what}: ${absenceReason}`).join('; ')
   throw refusedError(
-    `${backup} contains no ${name}${reason ? ` (not included: ${reason})` : ''}.`,
+    `${backup} contains no ${objectName}${absentComponentsText ? ` (not included: ${absentComponentsText})` : ''}.`,
     suggest`see what it contains:  dcosctl backup show ${backup}`,
     suggest`see the others:  dcosctl backup list`,
   )
@@ -69,25 +69,25 @@ const sourceOf = (
   store: string,
   manifest: Manifest,
   object: BackupObject,
-  options: PinOptions,
+  pinOptions: PinOptions,
 ): PinnedBackupObject => ({
   store,
-  ...(options.otherCluster !== undefined && { cluster: options.otherCluster }),
+  ...(pinOptions.otherCluster !== undefined && { cluster: pinOptions.otherCluster }),
   backup: manifest.backup,
   object: object.name,
   sha256: object.sha256,
   manifest: manifestDigest(manifest),
-  identity: identityFrom(object.name, options),
+  identity: identityFrom(object.name, pinOptions),
 })
 
 /**
  * Returns the identity file as an absolute path, so that a run can be resumed from another folder.
  * @throws DcosctlError USAGE if the object is encrypted and no identity is given
  */
-function identityFrom(object: string, { identity }: PinOptions): string | null {
-  if (!object.endsWith('.age')) return null
+function identityFrom(objectName: string, { identity }: PinOptions): string | null {
+  if (!objectName.endsWith('.age')) return null
   if (identity !== undefined) return resolve(identity)
-  throw missingAgeKeyError(object)
+  throw missingAgeKeyError(objectName)
 }
 
 /**
@@ -95,14 +95,14 @@ function identityFrom(object: string, { identity }: PinOptions): string | null {
  * @throws the same errors as `pinBackupObjectsOfKind`
  */
 export const pinFirstBackupObjectOfKind = <K extends ObjectContent['kind']>(
-  store: string,
+  storeLocation: string,
   manifest: Manifest,
   kind: K,
   options: PinOptions,
-): DigestPinnedBackupObject<K> => pinBackupObjectsOfKind(store, manifest, kind, options)[0]
+): DigestPinnedBackupObject<K> => pinBackupObjectsOfKind(storeLocation, manifest, kind, options)[0]
 
-export const missingAgeKeyError = (subject: string): DcosctlError =>
+export const missingAgeKeyError = (encryptedName: string): DcosctlError =>
   usageError(
-    `${subject} is encrypted.`,
+    `${encryptedName} is encrypted.`,
     suggest`name the file with its age key:  --age-identity FILE`,
   ).withMissingFlags({ name: 'age-identity', value: 'FILE', question: 'The file with the age key' })

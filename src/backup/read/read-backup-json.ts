@@ -12,10 +12,10 @@ const getParsedByStore = oncePerContext(() => new Map<ClusterContext['store'], M
  * Reads and parses a JSON object of a backup, and caches the result.
  * @throws Error if it is not the backup that was planned
  */
-export function readBackupJson(ctx: ClusterContext, source: PinnedBackupObject): Promise<unknown> {
+export function readBackupJson(ctx: ClusterContext, pinnedObject: PinnedBackupObject): Promise<unknown> {
   const jsonByDigest = getOrCreate(getParsedByStore(ctx), ctx.store, () => new Map())
-  return getOrFetch(jsonByDigest, source.sha256, async () => {
-    const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
+  return getOrFetch(jsonByDigest, pinnedObject.sha256, async () => {
+    const { plain } = await openBackupObjectPinnedByDigest(ctx, pinnedObject)
     return parseJsonStream(plain())
   })
 }

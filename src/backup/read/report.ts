@@ -32,12 +32,12 @@ function latestVerification(backup: AssessedBackup): string | undefined {
   if (!verified) return undefined
   const { failed, signed } = verified
   // Signing a backup from version 0.1 does not sign its verification record.
-  const doubtText = signed.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
-  const signerText = signed.by === 'trusted' ? '' : doubtText
+  const untrustedSuffix = signed.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
+  const signerSuffix = signed.by === 'trusted' ? '' : untrustedSuffix
   if (verification?.failed && isFlawedButRestorable(backup)) return `data intact ${verification.failed.at.slice(0, 10)}`
-  if (failed) return `DAMAGED ${failed.at.slice(0, 10)} (${failed.level})${signerText}`
+  if (failed) return `DAMAGED ${failed.at.slice(0, 10)} (${failed.level})${signerSuffix}`
   const highestLevel = getHighestVerifiedLevel(verified)
-  return highestLevel && `${highestLevel.level} ${highestLevel.at.slice(0, 10)}${signerText}`
+  return highestLevel && `${highestLevel.level} ${highestLevel.at.slice(0, 10)}${signerSuffix}`
 }
 
 const twoDaysMs = 2 * 24 * 3600 * 1000
@@ -81,14 +81,14 @@ const maxNamed = 3
 
 /** Returns one line per restore limitation, with the backups that it affects. */
 function limitLines(backups: readonly AssessedBackup[]): readonly string[] {
-  const notes = backups.flatMap((candidate, row) =>
-    explainRestoresColumn(candidate).map(reason => ({ reason, row, name: candidate.backup })),
+  const limitNotes = backups.flatMap((backup, row) =>
+    explainRestoresColumn(backup).map(reason => ({ reason, row, name: backup.backup })),
   )
-  return [...Map.groupBy(notes, ({ reason }) => reason)].map(([reason, group]) => {
-    const names = group.map(({ name }) => name)
-    const areInARow = group.every(({ row }, index) => row - index === group[0]?.row)
-    const range = `${names.length} backups from ${names[0]} to ${names.at(-1)}`
-    return `${names.length > maxNamed && areInARow ? range : formatFullList(names)}: ${reason}`
+  return [...Map.groupBy(limitNotes, ({ reason }) => reason)].map(([limitReason, sameReasonNotes]) => {
+    const backupNames = sameReasonNotes.map(({ name }) => name)
+    const areConsecutive = sameReasonNotes.every(({ row }, index) => row - index === sameReasonNotes[0]?.row)
+    const rangeText = `${backupNames.length} backups from ${backupNames[0]} to ${backupNames.at(-1)}`
+    return `${backupNames.length > maxNamed && areConsecutive ? rangeText : formatFullList(backupNames)}: ${limitReason}`
   })
 }
 
@@ -107,7 +107,7 @@ export function formatBackupTable(
       ...(candidate.hasArchivedObjects ? ['archived'] : []),
     ].join(', '),
   ])
-  const head =
+  const tableText =
     rows.length > 0
       ? formatTable(['backup', 'age', 'size', 'restores', 'verified'], rows, [23, 12, 10, 8], false)
       : archived.length > 0
@@ -128,7 +128,7 @@ export function formatBackupTable(
       `Incomplete: ${backup}, interrupted or still being written (${formatBytes(bytes)}, last write ${formatAge(lastWrite, now, 1)} ago)`,
     )
   }
-  return [head, ...lines.flatMap(wrapReportLine)].join('\n')
+  return [tableText, ...lines.flatMap(wrapReportLine)].join('\n')
 }
 
 /** Returns "encrypted for" and the age recipients. Older backups don't record their recipients. */
@@ -140,28 +140,28 @@ function formatRecipients({ objects }: Manifest): string {
 /** Returns one line per signer. Lines for untrusted signers also name their backups. */
 function signerLines(allBackups: readonly AssessedBackup[]): readonly Suggestion[] {
   const backupsByStatus = Map.groupBy(allBackups, ({ signed }) => formatSignatureStatus(signed))
-  return [...backupsByStatus].flatMap(([message, backups]) => {
+  return [...backupsByStatus].flatMap(([signatureText, backups]) => {
     const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
     const which = isTrusted ? formatCount(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
     const isUnsigned = backups.some(({ signed }) => signed.by === 'nobody')
-    const suggestions = isUnsigned
+    const signingHints = isUnsigned
       ? [prefixSuggestion('  ', suggest`if they are yours, sign them:  dcosctl backup sign --all --reason '…'`)]
       : []
-    return [`${capitalize(message)}: ${which}`, ...suggestions]
+    return [`${capitalize(signatureText)}: ${which}`, ...signingHints]
   })
 }
 
-export function formatBackupDetails(entry: AssessedBackup): string {
-  const { manifest, signed } = entry
+export function formatBackupDetails(assessedBackup: AssessedBackup): string {
+  const { manifest, signed } = assessedBackup
   const { backup, cluster, host, started, finished, encryption, objects, absent } = manifest
-  const rows = objects.map(({ name, bytes, plainBytes, level }) => [
+  const objectRows = objects.map(({ name, bytes, plainBytes, level }) => [
     formatBytes(bytes),
     formatBytes(plainBytes),
-    entry.damaged.includes(name) ? 'DAMAGED' : level,
+    assessedBackup.damaged.includes(name) ? 'DAMAGED' : level,
     name,
   ])
   const missingRows = absent.map(({ what, why }) => [what, why])
-  const lines = [
+  const summaryLines = [
     `Backup ${backup} of ${cluster.name} (${cluster.id})`,
     `taken ${started} to ${finished} by ${host}`,
     encryption === 'none' ? 'not encrypted' : formatRecipients(manifest),
@@ -172,15 +172,15 @@ export function formatBackupDetails(entry: AssessedBackup): string {
         ? `Taken without a lock, so a restore may have run meanwhile: ${toPrintableLine(content.withoutLock)}.`
         : [],
     ),
-    ...verifiedLines(entry),
-    ...formatProblems(entry),
-    ...describeRestorability(entry),
+    ...verifiedLines(assessedBackup),
+    ...formatProblems(assessedBackup),
+    ...describeRestorability(assessedBackup),
     ...describeIncompleteReplicatedLogs(manifest),
   ]
   return [
-    ...lines.flatMap(wrapReportLine),
+    ...summaryLines.flatMap(wrapReportLine),
     '',
-    formatTable(['stored', 'original', 'verified', 'object'], rows, [11, 11, 8], false),
+    formatTable(['stored', 'original', 'verified', 'object'], objectRows, [11, 11, 8], false),
     ...(missingRows.length > 0 ? ['', 'Not included:', formatTable(['what', 'why'], missingRows, [24], false)] : []),
     '',
     'To get it back:',
@@ -195,42 +195,42 @@ function isCoveredByDamagedLine({ verification, signed, lost, manifest }: Assess
   return lost.length === 0 || (failed.length > 0 && failed.every(name => lost.some(({ object }) => object === name)))
 }
 
-function verifiedLines(entry: AssessedBackup): readonly string[] {
-  const { verified } = entry
+function verifiedLines(assessedBackup: AssessedBackup): readonly string[] {
+  const { verified } = assessedBackup
   if (!verified) return []
   const levelTexts = Object.entries(verified.reached).map(([level, verifiedAt]) => `${level} ${verifiedAt}`)
   const { failed, signed } = verified
   return [
     ...(signed.by === 'trusted' ? [] : [`The verification below is ${formatSignatureStatus(signed)}:`]),
     ...(levelTexts.length > 0 ? [`Verified: ${levelTexts.join(', ')}`] : []),
-    ...(failed && !isCoveredByDamagedLine(entry)
+    ...(failed && !isCoveredByDamagedLine(assessedBackup)
       ? [`DAMAGED, found at ${failed.at} (${failed.level}): ${failed.why}`]
       : []),
   ]
 }
 
 /** Returns the facts about an object that matter most in a restore. */
-function formatKeyFacts(content: ObjectContent): readonly string[] {
-  if (content.kind === 'zookeeper-files') {
-    const { from, exactAt, serverVersion, committed = 'yes' } = content
-    const committedText = committed === 'yes' ? '' : `; committed: ${committed}`
-    return [`ZooKeeper from ${from}: exact at zxid ${exactAt}, ZooKeeper version ${serverVersion}${committedText}`]
+function formatKeyFacts(objectMetadata: ObjectContent): readonly string[] {
+  if (objectMetadata.kind === 'zookeeper-files') {
+    const { from, exactAt, serverVersion, committed = 'yes' } = objectMetadata
+    const committedSuffix = committed === 'yes' ? '' : `; committed: ${committed}`
+    return [`ZooKeeper from ${from}: exact at zxid ${exactAt}, ZooKeeper version ${serverVersion}${committedSuffix}`]
   }
-  if (content.kind === 'zookeeper-znodes') {
-    const { claim, zxid, first, last, changed } = content
+  if (objectMetadata.kind === 'zookeeper-znodes') {
+    const { claim, zxid, first, last, changed } = objectMetadata
     const exactnessText =
       claim === 'fuzzy'
         ? `changing while it was copied, between zxid ${String(first)} and ${String(last)}`
         : `exact at zxid ${String(zxid)}${claim === 'except' ? `, except ${String(changed)} znodes that kept changing` : ''}`
     return [
-      `ZooKeeper from ${content.from}, through its API: ${exactnessText}, ZooKeeper version ${content.serverVersion}`,
-      ...describeUnprovenZnodes(content),
+      `ZooKeeper from ${objectMetadata.from}, through its API: ${exactnessText}, ZooKeeper version ${objectMetadata.serverVersion}`,
+      ...describeUnprovenZnodes(objectMetadata),
     ]
   }
-  if (content.kind === 'cluster-file' && content.connect !== undefined)
-    return [`Connection string: ${toPrintableLine(content.connect)}`]
-  if (content.kind === 'cluster-file' && content.members)
-    return [`Members: ${content.members.map(({ name, address }) => `${name} (${address})`).join(', ')}`]
-  if (content.kind === 'replicated-logs') return [`Replicated logs from ${content.from}`]
+  if (objectMetadata.kind === 'cluster-file' && objectMetadata.connect !== undefined)
+    return [`Connection string: ${toPrintableLine(objectMetadata.connect)}`]
+  if (objectMetadata.kind === 'cluster-file' && objectMetadata.members)
+    return [`Members: ${objectMetadata.members.map(({ name, address }) => `${name} (${address})`).join(', ')}`]
+  if (objectMetadata.kind === 'replicated-logs') return [`Replicated logs from ${objectMetadata.from}`]
   return []
 }

@@ -30,10 +30,10 @@ export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
 
 /** Returns one sentence for each reason why something can't be restored, or only under a condition. */
 export function describeWhatCannotBeRestored(verdicts: RestoreVerdicts): readonly string[] {
-  const limits = verdicts.flatMap(verdict =>
+  const targetLimitations = verdicts.flatMap(verdict =>
     limitsOf(verdict).map(limit => ({ limit, name: restoreTargetLabels[verdict.what] })),
   )
-  return [...Map.groupBy(limits, ({ limit }) => limit)].map(
+  return [...Map.groupBy(targetLimitations, ({ limit }) => limit)].map(
     ([limit, group]) => `${capitalize(formatFullList(group.map(({ name }) => name)))} ${toPrintableLine(limit)}.`,
   )
 }
@@ -84,8 +84,8 @@ export function explainRestoresColumn(backup: BackupAssessment & ManifestWithInt
   const { manifest, restores, damaged } = backup
   const cell = formatRestoresColumn(backup)
   if (cell === 'all') return []
-  const neededNames = restores.flatMap(({ what }) => getObjectsForRestore(manifest, what).map(({ name }) => name))
-  const otherNames = damaged.filter(name => !neededNames.includes(name))
+  const neededObjectNames = restores.flatMap(({ what }) => getObjectsForRestore(manifest, what).map(({ name }) => name))
+  const otherNames = damaged.filter(objectName => !neededObjectNames.includes(objectName))
   const damageNote = `${formatShortList(otherNames)} ${otherNames.length === 1 ? 'is' : 'are'} damaged, which does not stop a restore.`
   return [...describeWhatCannotBeRestored(restores), ...(cell === 'parts' && otherNames.length > 0 ? [damageNote] : [])]
 }
@@ -94,29 +94,29 @@ export function explainRestoresColumn(backup: BackupAssessment & ManifestWithInt
  * Describes problems with the backup's replicated logs, regardless of the version that the masters run now. Usually
  * empty.
  */
-export const describeReplicatedLogProblems = (backup: Pick<Manifest, 'objects'>): readonly Suggestion[] => [
-  ...describeWhatCannotBeRestored([{ what: 'replicated-log', ...checkReplicatedLogsRestorable(backup) }]),
-  ...describeIncompleteReplicatedLogs(backup),
+export const describeReplicatedLogProblems = (manifest: Pick<Manifest, 'objects'>): readonly Suggestion[] => [
+  ...describeWhatCannotBeRestored([{ what: 'replicated-log', ...checkReplicatedLogsRestorable(manifest) }]),
+  ...describeIncompleteReplicatedLogs(manifest),
 ]
 
 /** Returns the warnings that the operator should see about a new backup, even though it is complete. */
-export const describeBackupWarnings = (backup: Manifest): readonly Suggestion[] =>
-  selectByClusterKind(getClusterKindOfBackup(backup), {
+export const describeBackupWarnings = (manifest: Manifest): readonly Suggestion[] =>
+  selectByClusterKind(getClusterKindOfBackup(manifest), {
     dcos: describeReplicatedLogProblems,
     zookeeper: describeMissingQuorum,
     'connection-string': () => [],
-  })(backup)
+  })(manifest)
 
-function describeMissingQuorum(backup: Pick<Manifest, 'objects' | 'backup'>): readonly Suggestion[] {
-  return backup.objects.flatMap(({ content }) =>
+function describeMissingQuorum(manifest: Pick<Manifest, 'objects' | 'backup'>): readonly Suggestion[] {
+  return manifest.objects.flatMap(({ content }) =>
     content.kind === 'zookeeper-files' && content.atRest === true
-      ? suggest`ZooKeeper ${content.tlsRefused === true ? 'could not be asked over TLS' : 'had no quorum'}, so ${backup.backup} was read from its disks. See why:  dcosctl check`
+      ? suggest`ZooKeeper ${content.tlsRefused === true ? 'could not be asked over TLS' : 'had no quorum'}, so ${manifest.backup} was read from its disks. See why:  dcosctl check`
       : [],
   )
 }
 
-export const describeIncompleteReplicatedLogs = (backup: Pick<Manifest, 'objects'>): readonly Suggestion[] =>
-  getMastersWithIncompleteLogs(backup).map(
+export const describeIncompleteReplicatedLogs = (manifest: Pick<Manifest, 'objects'>): readonly Suggestion[] =>
+  getMastersWithIncompleteLogs(manifest).map(
     ({ from, why }) =>
       suggest`The logs of ${from} are incomplete (${toPrintableLine(why)}). Repair them:  ${formatRepairLogsCommand(from)}`,
   )

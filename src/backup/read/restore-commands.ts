@@ -12,23 +12,23 @@ interface RestoreCommand {
   readonly needs?: ClusterFeature
 }
 
-const listCommands = (backup: string): readonly RestoreCommand[] => [
-  { kinds: ['zookeeper-files'], words: `restore ${backup} --only zookeeper` },
-  { kinds: ['zookeeper-znodes'], words: `restore ${backup} --only path:/ZNODE` },
-  { kinds: ['replicated-logs'], words: `restore ${backup} --only replicated-log` },
-  { kinds: ['marathon-groups'], words: `restore ${backup} --only marathon` },
-  { kinds: ['metronome-jobs'], words: `restore ${backup} --only metronome` },
-  { kinds: ['etcd'], words: `restore ${backup} --only etcd` },
-  { kinds: ['iam-database'], words: `restore ${backup} --only iam` },
-  { kinds: ['node-files'], words: `recover ${backup}`, needs: 'dcos' },
+const listCommands = (backupName: string): readonly RestoreCommand[] => [
+  { kinds: ['zookeeper-files'], words: `restore ${backupName} --only zookeeper` },
+  { kinds: ['zookeeper-znodes'], words: `restore ${backupName} --only path:/ZNODE` },
+  { kinds: ['replicated-logs'], words: `restore ${backupName} --only replicated-log` },
+  { kinds: ['marathon-groups'], words: `restore ${backupName} --only marathon` },
+  { kinds: ['metronome-jobs'], words: `restore ${backupName} --only metronome` },
+  { kinds: ['etcd'], words: `restore ${backupName} --only etcd` },
+  { kinds: ['iam-database'], words: `restore ${backupName} --only iam` },
+  { kinds: ['node-files'], words: `recover ${backupName}`, needs: 'dcos' },
   { kinds: ['cluster-file', 'known-hosts'], words: 'init --from STORE' },
-  { kinds: ['bootstrap-genconf'], words: `backup extract ${backup} genconf --to FOLDER` },
+  { kinds: ['bootstrap-genconf'], words: `backup extract ${backupName} genconf --to FOLDER` },
 ]
 
 export function getRestoreCommand(manifest: Manifest, { content }: BackupObject): string {
-  const commands = keepItemsSupportedByCluster(getClusterKindOfBackup(manifest), listCommands(manifest.backup))
-  const command = commands.find(({ kinds }) => kinds.includes(content.kind))
-  return `dcosctl ${command?.words ?? `backup extract ${manifest.backup} --to FOLDER`}`
+  const supportedCommands = keepItemsSupportedByCluster(getClusterKindOfBackup(manifest), listCommands(manifest.backup))
+  const matchingCommand = supportedCommands.find(({ kinds }) => kinds.includes(content.kind))
+  return `dcosctl ${matchingCommand?.words ?? `backup extract ${manifest.backup} --to FOLDER`}`
 }
 
 /** Returns each command, and below it the objects that it is for. */

@@ -4,15 +4,15 @@ import { formatCount } from '../../base/text/format.ts'
 import type { ObjectContentOfKind } from '../../store/content.ts'
 
 /** Returns nothing for an exact copy. */
-export function describeUnprovenZnodes(content: ObjectContentOfKind<'zookeeper-znodes'>): readonly string[] {
-  const { claim, changed, changedFirst, method } = content
+export function describeUnprovenZnodes(objectMetadata: ObjectContentOfKind<'zookeeper-znodes'>): readonly string[] {
+  const { claim, changed, changedFirst, method } = objectMetadata
   if (claim === 'exact') return []
-  const count = Number(changed)
-  const paths = Array.isArray(changedFirst) ? changedFirst.map(String) : []
-  const moreText = count > paths.length ? ` and ${count - paths.length} more` : ''
-  const pathsText = paths.length > 0 ? `: ${paths.join(', ')}${moreText}` : ''
+  const changedCount = Number(changed)
+  const listedPaths = Array.isArray(changedFirst) ? changedFirst.map(String) : []
+  const moreText = changedCount > listedPaths.length ? ` and ${changedCount - listedPaths.length} more` : ''
+  const pathsText = listedPaths.length > 0 ? `: ${listedPaths.join(', ')}${moreText}` : ''
   return [
-    `Unproven: ${formatCount(count, 'znode')} of the backup may be older, newer or missing${pathsText}.`,
+    `Unproven: ${formatCount(changedCount, 'znode')} of the backup may be older, newer or missing${pathsText}.`,
     ...(method === 'watch'
       ? [
           'They changed faster than they could be read. A backup at a quieter time, or from nearer the servers, can be exact.',

@@ -15,14 +15,14 @@ import { summarizeNodeFilesArchive } from '../objects/node-files.ts'
 export async function readBackupDcosVersions(
   ctx: ClusterContext,
   manifest: Manifest,
-  identity: string | undefined,
+  ageKeyPath: string | undefined,
 ): Promise<readonly string[]> {
-  const knownVersions = getBackupDcosVersions(manifest)
+  const manifestVersions = getBackupDcosVersions(manifest)
   const object = manifest.objects.find(({ content }) => content.kind === 'node-files')
-  if (knownVersions.length > 0 || !object) return knownVersions
+  if (manifestVersions.length > 0 || !object) return manifestVersions
   const isEncrypted = object.name.endsWith('.age')
-  if (isEncrypted && identity === undefined) return []
-  const decrypt = isEncrypted && identity !== undefined ? await loadAgeDecrypter(identity) : undefined
+  if (isEncrypted && ageKeyPath === undefined) return []
+  const decrypt = isEncrypted && ageKeyPath !== undefined ? await loadAgeDecrypter(ageKeyPath) : undefined
   const backupRef = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
   try {
     const { version } = await summarizeNodeFilesArchive(readBackupObject(backupRef, object, decrypt))

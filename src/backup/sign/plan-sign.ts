@@ -33,23 +33,23 @@ export async function planSignBackup(
   ctx: ClusterContext,
   backupName: string,
   { reason, identity }: { readonly reason: string; readonly identity: string | undefined },
-  notify: (text: string) => void,
+  notify: (notice: string) => void,
 ): Promise<DcosPlan | undefined> {
   const store = await ctx.store()
   const { cluster } = ctx.file
   const manifest = await loadBackupManifest(ctx, backupName)
   const { backup } = manifest
-  const signature = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
-  if (signature.by === 'trusted') return undefined
+  const signatureStatus = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  if (signatureStatus.by === 'trusted') return undefined
   await ensureSigningKey(ctx, notify)
   const line = createProgressLine(process.stderr)
   const request = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: true } as const
-  const result = await verifyAndRecordBackup(ctx, store, backup, request, line.show).finally(() => line.close())
-  const error = backupDamageError(store.where, [result])
+  const verification = await verifyAndRecordBackup(ctx, store, backup, request, line.show).finally(() => line.close())
+  const error = backupDamageError(store.where, [verification])
   if (error) throw error
-  notify(formatVerification(result))
+  notify(formatVerification(verification))
   const digest = manifestDigest(manifest)
-  if (result.manifest === undefined || manifestDigest(result.manifest) !== digest) {
+  if (verification.manifest === undefined || manifestDigest(verification.manifest) !== digest) {
     throw new DcosctlError('REFUSED', {
       what: `Somebody replaced ${backup} while it was verified.`,
       state: 'Nothing was signed.',
@@ -71,36 +71,36 @@ export interface SignAllBackupsOptions {
 export async function planSignAllBackups(
   ctx: ClusterContext,
   { reason, identity }: SignAllBackupsOptions,
-  notify: (text: string) => void,
+  notify: (notice: string) => void,
 ): Promise<DcosPlan | undefined> {
   const store = await ctx.store()
   const { cluster } = ctx.file
   const { assessed } = await (await getBackupCatalog(ctx)).all()
-  const line = createProgressLine(process.stderr)
-  const goodManifests = await withScratchFolder(0, async folder => {
-    const compare = comparer(ctx, store, identity, folder, line.show)
-    const manifests: Manifest[] = []
+  const progressLine = createProgressLine(process.stderr)
+  const goodManifests = await withScratchFolder(0, async scratchFolder => {
+    const describeDifferences = comparer(ctx, store, identity, scratchFolder, progressLine.show)
+    const verifiedManifests: Manifest[] = []
     for (const [index, { backup, manifest, signed }] of assessed.entries()) {
       if (signed.by !== 'nobody') continue
-      const request = {
+      const verifyRequest = {
         level: 'decoded',
         identity,
         drillOn: undefined,
         zookeeperHome: undefined,
         record: false,
       } as const
-      const verification = await verifyAndRecordBackup(ctx, store, backup, request, line.show)
-      const nextTrusted = assessed.slice(index).find(candidate => candidate.signed.by === 'trusted')?.backup
-      const diffLines = verification.findings.length > 0 ? undefined : await compare(backup, nextTrusted)
-      line.close()
+      const verification = await verifyAndRecordBackup(ctx, store, backup, verifyRequest, progressLine.show)
+      const nextTrusted = assessed.slice(index).find(laterBackup => laterBackup.signed.by === 'trusted')?.backup
+      const diffLines = verification.findings.length > 0 ? undefined : await describeDifferences(backup, nextTrusted)
+      progressLine.close()
       notify([formatVerification(verification), ...(diffLines ?? [])].join('\n'))
-      if (diffLines) manifests.push(manifest)
+      if (diffLines) verifiedManifests.push(manifest)
     }
-    return manifests
-  }).finally(() => line.close())
+    return verifiedManifests
+  }).finally(() => progressLine.close())
   if (goodManifests.length === 0) return undefined
-  const backups = goodManifests.map(manifest => ({ backup: manifest.backup, manifest: manifestDigest(manifest) }))
-  return buildSignSeveralBackupsPlan({ store: store.where, cluster, user: whoami().user, reason }, backups)
+  const backupsToSign = goodManifests.map(manifest => ({ backup: manifest.backup, manifest: manifestDigest(manifest) }))
+  return buildSignSeveralBackupsPlan({ store: store.where, cluster, user: whoami().user, reason }, backupsToSign)
 }
 
 /** The znode under which open DC/OS stores the users who may log in (dcos/dcos packages/dcos-oauth). */
@@ -113,41 +113,41 @@ const usersPath = '/dcos/users'
 function comparer(
   ctx: ClusterContext,
   store: Store,
-  identity: string | undefined,
-  folder: string,
-  log: (text: string) => void,
-): (backup: string, nextTrusted: string | undefined) => Promise<readonly string[]> {
+  ageKeyPath: string | undefined,
+  scratchFolder: string,
+  showProgress: (progressText: string) => void,
+): (backup: string, nextTrustedBackup: string | undefined) => Promise<readonly string[]> {
   const sideByName = new Map<string, Promise<LoadedDiffSide>>()
-  const openSide = async (name: string | undefined) => {
-    const source = name
-      ? await openBackupDiffSource(ctx, store, name, identity)
+  const openSide = async (backupName: string | undefined) => {
+    const diffSource = backupName
+      ? await openBackupDiffSource(ctx, store, backupName, ageKeyPath)
       : await openLiveDiffSource(ctx, new AbortController().signal)
-    const sideFolder = join(folder, source.name)
+    const sideFolder = join(scratchFolder, diffSource.name)
     await mkdir(sideFolder, { mode: 0o700 })
-    return loadDiffSide(source, sideFolder, log)
+    return loadDiffSide(diffSource, sideFolder, showProgress)
   }
-  return async (backup, nextTrusted) => {
-    const baseline = nextTrusted ?? 'the cluster as it is now'
+  return async (backup, nextTrustedBackup) => {
+    const baselineLabel = nextTrustedBackup ?? 'the cluster as it is now'
     try {
-      const baselineSide = getOrCreate(sideByName, baseline, () => openSide(nextTrusted))
-      const lines = await differences(await baselineSide, await openSide(backup))
-      return lines.length === 0
-        ? [`It has the same apps, jobs, agents and users as ${baseline}.`]
-        : [`Compared with ${baseline} (+ is only in this backup):`, ...lines.map(text => `  ${text}`)]
+      const baselineSide = getOrCreate(sideByName, baselineLabel, () => openSide(nextTrustedBackup))
+      const diffLines = await differences(await baselineSide, await openSide(backup))
+      return diffLines.length === 0
+        ? [`It has the same apps, jobs, agents and users as ${baselineLabel}.`]
+        : [`Compared with ${baselineLabel} (+ is only in this backup):`, ...diffLines.map(diffLine => `  ${diffLine}`)]
     } catch (error) {
-      return [`It could not be compared with ${baseline}: ${errorMessage(error)}.`]
+      return [`It could not be compared with ${baselineLabel}: ${errorMessage(error)}.`]
     } finally {
-      await rm(join(folder, backup), { recursive: true, force: true })
+      await rm(join(scratchFolder, backup), { recursive: true, force: true })
     }
   }
 }
 
 /** Lists the differences. `+` marks what exists only in the unsigned backup. */
-async function differences(baseline: LoadedDiffSide, candidate: LoadedDiffSide): Promise<readonly string[]> {
-  const changes = diffResources(baseline.resources, candidate.resources).filter(({ kind }) => kind !== 'Versions')
+async function differences(baselineSide: LoadedDiffSide, candidate: LoadedDiffSide): Promise<readonly string[]> {
+  const changes = diffResources(baselineSide.resources, candidate.resources).filter(({ kind }) => kind !== 'Versions')
   const lines = [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
-  if (!baseline.zookeeper || !candidate.zookeeper) return lines
-  const diff = diffDataTrees(baseline.zookeeper.state, candidate.zookeeper.state, subtreeMatcher(usersPath))
+  if (!baselineSide.zookeeper || !candidate.zookeeper) return lines
+  const diff = diffDataTrees(baselineSide.zookeeper.state, candidate.zookeeper.state, subtreeMatcher(usersPath))
   for await (const { path, change } of diff)
     if (change !== 'stat') lines.push(`User ${path.slice(usersPath.length + 1)}: ${change}`)
   return lines

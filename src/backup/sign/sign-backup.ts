@@ -30,12 +30,12 @@ export const signBackupHandler: ActionHandler<'sign-backup'> = {
 }
 
 async function loadConfirmedManifest(
-  { store: location, backup, manifest: expectedDigest }: ActionOf<'sign-backup'>,
+  { store: storeLocation, backup, manifest: expectedDigest }: ActionOf<'sign-backup'>,
   ctx: ClusterContext,
 ) {
-  const store = await openStoreNamedInPlan(ctx, location)
-  const result = await readManifest(store, ctx.file.cluster.name, backup)
-  if (!('manifest' in result)) throw new OperationError(`${backup}: ${result.problem}`)
-  if (manifestDigest(result.manifest) !== expectedDigest) throw backupReplacedSincePlanningError(backup)
-  return { store, manifest: result.manifest }
+  const store = await openStoreNamedInPlan(ctx, storeLocation)
+  const manifestResult = await readManifest(store, ctx.file.cluster.name, backup)
+  if (!('manifest' in manifestResult)) throw new OperationError(`${backup}: ${manifestResult.problem}`)
+  if (manifestDigest(manifestResult.manifest) !== expectedDigest) throw backupReplacedSincePlanningError(backup)
+  return { store, manifest: manifestResult.manifest }
 }

@@ -22,18 +22,18 @@ export interface RegistryAgentList {
 }
 
 export function listAgentsInReplicatedLog(
-  object: string,
-  verdicts: readonly ReplicatedLogCheckResult[],
+  objectName: string,
+  logVerdicts: readonly ReplicatedLogCheckResult[],
 ): RegistryAgentList[] {
-  return verdicts.flatMap(verdict => {
-    const variable = verdict.sound ? verdict.settledReplica.variables.get(registryVariableName) : undefined
-    return variable ? agentsOf(object, summarizeRegistryVariable(variable)) : []
+  return logVerdicts.flatMap(verdict => {
+    const registryVariable = verdict.sound ? verdict.settledReplica.variables.get(registryVariableName) : undefined
+    return registryVariable ? agentsOf(objectName, summarizeRegistryVariable(registryVariable)) : []
   })
 }
 
 /** Lists the agents in a response of `/registrar(1)/registry`. @throws ZodError if `body` is not such a response */
-export const listAgentsInRegistry = (object: string, body: unknown): RegistryAgentList =>
-  agentsOf(object, parseRegistry(body))
+export const listAgentsInRegistry = (objectName: string, body: unknown): RegistryAgentList =>
+  agentsOf(objectName, parseRegistry(body))
 
 const agentsOf = (object: string, registry: RegistrySummary): RegistryAgentList => ({
   object,
@@ -56,23 +56,23 @@ export function compareAgentsInLogAndRegistry(
   log: RegistryAgentList,
   registry: RegistryAgentList,
 ): { remark?: string; finding?: DamagedObject } {
-  const onlyIn = (list: RegistryAgentList, otherList: RegistryAgentList) =>
-    [...list.agents].filter(([id]) => !otherList.agents.has(id))
-  const onlyInLog = onlyIn(log, registry)
-  const onlyInRegistry = onlyIn(registry, log)
+  const listAgentsOnlyIn = (agentList: RegistryAgentList, otherList: RegistryAgentList) =>
+    [...agentList.agents].filter(([agentId]) => !otherList.agents.has(agentId))
+  const onlyInLog = listAgentsOnlyIn(log, registry)
+  const onlyInRegistry = listAgentsOnlyIn(registry, log)
   if (onlyInLog.length + onlyInRegistry.length === 0) return {}
-  const nothingInCommon = onlyInLog.length === log.agents.size && onlyInRegistry.length === registry.agents.size
-  if (nothingInCommon && log.agents.size > 0 && registry.agents.size > 0) {
+  const hasNoCommonAgent = onlyInLog.length === log.agents.size && onlyInRegistry.length === registry.agents.size
+  if (hasNoCommonAgent && log.agents.size > 0 && registry.agents.size > 0) {
     const saw = `${log.agents.size} agents, none of them in ${registry.object}`
     return {
       finding: { object: log.object, fault: 'contradicts', saw, wanted: `the ${registry.agents.size} agents there` },
     }
   }
-  const formatHosts = (agents: readonly (readonly [string, string])[]) =>
-    formatShortList(agents.map(([, hostname]) => hostname))
-  const parts = [
+  const formatHosts = (agentEntries: readonly (readonly [string, string])[]) =>
+    formatShortList(agentEntries.map(([, hostname]) => hostname))
+  const differenceTexts = [
     ...(onlyInLog.length > 0 ? [`${formatHosts(onlyInLog)} only in ${log.object}`] : []),
     ...(onlyInRegistry.length > 0 ? [`${formatHosts(onlyInRegistry)} only in ${registry.object}`] : []),
   ]
-  return { remark: `Agents came or went between the two copies: ${parts.join('; ')}.` }
+  return { remark: `Agents came or went between the two copies: ${differenceTexts.join('; ')}.` }
 }

@@ -45,48 +45,48 @@ export interface BackupContentVerifier {
  */
 export function createBackupContentVerifier(folder: string, clusterId: string | undefined): BackupContentVerifier {
   let zookeeper: DeepVerificationFindings['zookeeper']
-  const logAgents: RegistryAgentList[] = []
+  const agentListsFromLogs: RegistryAgentList[] = []
   let registryAgents: RegistryAgentList | undefined
-  const comparedNames = new Set<string>()
+  const comparedLogNames = new Set<string>()
   const remarks: string[] = []
 
-  const decode: ObjectDecoder = async (object, plaintext) => {
+  const decode: ObjectDecoder = async (object, plainStream) => {
     const { name, content } = object
     switch (content.kind) {
       case 'zookeeper-files': {
-        const replay = await replayZookeeperBackup(plaintext, folder, content, clusterId)
-        zookeeper = { ...replay, object: name }
+        const replayResult = await replayZookeeperBackup(plainStream, folder, content, clusterId)
+        zookeeper = { ...replayResult, object: name }
         return
       }
       case 'zookeeper-znodes':
-        zookeeper = { ...(await replayZookeeperApiCopy(plaintext, folder, content, clusterId)), object: name }
+        zookeeper = { ...(await replayZookeeperApiCopy(plainStream, folder, content, clusterId)), object: name }
         if (content.claim !== 'exact') remarks.push(`${name} ${inexactApiCopyText}.`)
         return
       case 'replicated-logs': {
-        const verdicts = await decodeLogArchive(plaintext)
-        assertMatchesManifest('logs', content.logs, replicatedLogsToManifestFields(name, verdicts))
-        logAgents.push(...listAgentsInReplicatedLog(name, verdicts))
-        if (content.behind !== undefined || content.notCompared !== undefined) comparedNames.add(name)
+        const logVerdicts = await decodeLogArchive(plainStream)
+        assertMatchesManifest('logs', content.logs, replicatedLogsToManifestFields(name, logVerdicts))
+        agentListsFromLogs.push(...listAgentsInReplicatedLog(name, logVerdicts))
+        if (content.behind !== undefined || content.notCompared !== undefined) comparedLogNames.add(name)
         return
       }
       case 'node-files': {
-        const { files, clusterId: actualId, version } = await summarizeNodeFilesArchive(plaintext)
+        const { files, clusterId: actualClusterId, version } = await summarizeNodeFilesArchive(plainStream)
         assertMatchesManifest('files', content.files, files)
-        assertMatchesManifest('cluster-id', clusterId ?? null, actualId)
+        assertMatchesManifest('cluster-id', clusterId ?? null, actualClusterId)
         if (content.version !== undefined) assertMatchesManifest('version', content.version, version)
         return
       }
       case 'mesos-registry':
-        registryAgents = listAgentsInRegistry(name, await parseJsonStream(plaintext))
+        registryAgents = listAgentsInRegistry(name, await parseJsonStream(plainStream))
         assertMatchesManifest('agents', content.agents, registryAgents.agents.size)
         return
       case 'mesos-state':
       case 'mesos-flags':
       case 'marathon-info':
-        compareWithManifest(content, await parseJsonStream(plaintext))
+        compareWithManifest(content, await parseJsonStream(plainStream))
         return
       default:
-        return decodeAndValidateBackupObject(object, plaintext)
+        return decodeAndValidateBackupObject(object, plainStream)
     }
   }
 
@@ -94,12 +94,12 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
     decode,
     result() {
       const leader = registryAgents
-      const agents = leader ? logAgents.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
-      const uncomparedLogs = leader ? logAgents.filter(({ object }) => !comparedNames.has(object)) : []
+      const agentComparisons = leader ? agentListsFromLogs.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
+      const uncomparedLogs = leader ? agentListsFromLogs.filter(({ object }) => !comparedLogNames.has(object)) : []
       return {
         zookeeper,
-        remarks: [...remarks, ...agents.flatMap(({ remark }) => remark ?? [])],
-        findings: agents.flatMap(({ finding }) => finding ?? []),
+        remarks: [...remarks, ...agentComparisons.flatMap(({ remark }) => remark ?? [])],
+        findings: agentComparisons.flatMap(({ finding }) => finding ?? []),
         staleEntries: new Map(
           leader ? uncomparedLogs.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : [],
         ),
@@ -108,12 +108,12 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
   }
 }
 
-function assertMatchesManifest(label: string, claimedValue: unknown, actual: unknown): void {
+function assertMatchesManifest(fieldName: string, claimedValue: unknown, actualValue: unknown): void {
   // Round-trip the value through JSON, as the manifest's value was.
-  const actualJson: unknown = JSON.parse(JSON.stringify(actual ?? null))
+  const actualJson: unknown = JSON.parse(JSON.stringify(actualValue ?? null))
   if (isDeepStrictEqual(actualJson, claimedValue)) return
   throw new OperationError(
-    `its ${label}: the manifest says ${JSON.stringify(claimedValue)}, in it is ${JSON.stringify(actualJson)}`,
+    `its ${fieldName}: the manifest says ${JSON.stringify(claimedValue)}, in it is ${JSON.stringify(actualJson)}`,
   )
 }
 
@@ -121,10 +121,10 @@ function assertMatchesManifest(label: string, claimedValue: unknown, actual: unk
  * Checks a stored JSON object against its description in the manifest. For each field in both, compares the value or
  * the number of entries.
  */
-function compareWithManifest(content: ObjectContentFields, body: unknown): void {
-  if (typeof body !== 'object' || body === null) return
-  for (const [field, value] of Object.entries(body)) {
-    const claimedValue = content[manifestNames[field] ?? field]
+function compareWithManifest(manifestFields: ObjectContentFields, storedJson: unknown): void {
+  if (typeof storedJson !== 'object' || storedJson === null) return
+  for (const [field, value] of Object.entries(storedJson)) {
+    const claimedValue = manifestFields[manifestNames[field] ?? field]
     if (typeof claimedValue === 'string' && typeof value === 'string') assertMatchesManifest(field, claimedValue, value)
     if (typeof claimedValue === 'number' && typeof value === 'object' && value !== null)
       assertMatchesManifest(field, claimedValue, Object.keys(value).length)

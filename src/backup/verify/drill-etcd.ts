@@ -36,8 +36,8 @@ const runLocally: RunScript = async (script, variables, stdin) => {
   const child = spawn('/bin/sh', ['-c', fullScript, 'dcosctl-drill'])
   child.stdin.on('error', () => {}) // A script that ends early says why.
   child.stdin.end(stdin)
-  const [stdout, stderr, [exit]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
-  return { exit: exit ?? 1, stdout, stderr }
+  const [stdout, stderr, [exitCode]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
+  return { exit: exitCode ?? 1, stdout, stderr }
 }
 
 const runOnMaster =
@@ -66,10 +66,10 @@ export async function runEtcdDrill(ctx: ClusterContext, request: EtcdDrillReques
   const run = node === undefined ? runLocally : runOnMaster(ctx, node)
   const toSkipped = ({ stderr }: ScriptResult) => ({ place, is: 'skipped', why: formatOutputTail(stderr) }) as const
   // Besides what the drill needs, a gigabyte of disk and half a gigabyte of memory must stay free.
-  const sizeKib = Math.ceil(snapshotBytes / 1024)
+  const snapshotKib = Math.ceil(snapshotBytes / 1024)
   const hostCheck = await run(checkPlaceScript, {
-    diskKib: 2 * sizeKib + 1200 * 1024,
-    memoryKib: 4 * sizeKib + 600 * 1024,
+    diskKib: 2 * snapshotKib + 1200 * 1024,
+    memoryKib: 4 * snapshotKib + 600 * 1024,
   })
   if (hostCheck.exit !== 0) return toSkipped(hostCheck)
   const snapshot = await request.readSnapshot()

@@ -65,40 +65,40 @@ export async function prepareTrialRestoreOnMaster(
   ctx: ClusterContext,
   node: string,
   files: UnpackedFiles,
-  home: string | undefined,
-  progress: (bytes: number) => void,
+  zookeeperHome: string | undefined,
+  progress: (chunkBytes: number) => void,
 ): Promise<TrialRestoreHostOnMaster> {
   const host = await ctx.hosts.host(node)
-  const memberInstall = home === undefined ? await serverOfMember(ctx, node) : undefined
-  const install = memberInstall ?? (await findServerOn(host, home))
+  const memberInstall = zookeeperHome === undefined ? await serverOfMember(ctx, node) : undefined
+  const zookeeperInstall = memberInstall ?? (await findServerOn(host, zookeeperHome))
   await assertEnoughDiskAndMemory(host, files)
   const user = memberInstall?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, node)))
-  const id = randomBytes(4).toString('hex')
-  const name = { run: `verify-${id}`, part: 'drill' }
-  const unit = `dcosctl-drill-${id}`
+  const drillId = randomBytes(4).toString('hex')
+  const name = { run: `verify-${drillId}`, part: 'drill' }
+  const unit = `dcosctl-drill-${drillId}`
   const seconds = 1800 + Math.ceil(files.bytes / 100_000)
   const folder = (await runStep(host, folderScript, { runAs: { user } })).trim()
   if (!/^\/var\/tmp\/dcosctl-drill\.\w+$/.test(folder))
     throw new OperationError(`${host.name} made no folder for the drill`)
-  const stop = async () => void (await runStep(host, stopScript, { variables: { unit, folder, user } }))
+  const stopAndCleanUp = async () => void (await runStep(host, stopScript, { variables: { unit, folder, user } }))
   const close = async () => {
-    await stop()
+    await stopAndCleanUp()
     await disarmRestartTimer(host, name)
     await runStep(host, 'rm -rf -- "$folder"', { variables: { folder: `${dcosctlDataDirOnNode}/${name.run}` } })
   }
   try {
     const script = withVariables(stopScript, { unit, folder, user })
     await armRestartTimer(host, { ...name, script, seconds: seconds + 60 })
-    const target = { host: async () => host, runAs: { user } }
+    const uploadTarget = { host: async () => host, runAs: { user } }
     for (const file of files.names)
-      await uploadInChunks([{ ...target, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
+      await uploadInChunks([{ ...uploadTarget, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
   } catch (error) {
     await close()
     throw error
   }
   return {
     label: `on ${host.name}`,
-    start: settings => startOn(host, { ...install, ...settings, folder, unit, user, seconds }),
+    start: serverOptions => startOn(host, { ...zookeeperInstall, ...serverOptions, folder, unit, user, seconds }),
     close,
   }
 }
@@ -111,48 +111,48 @@ async function serverOfMember(
   ctx: ClusterContext,
   node: string,
 ): Promise<(ZookeeperInstall & { readonly user: string }) | undefined> {
-  const process = await getClusterKindAdapter(ctx).findZookeeperProcess(ctx, node)
-  if (!process) return undefined
-  const { command, folder, user } = process
+  const serverProcess = await getClusterKindAdapter(ctx).findZookeeperProcess(ctx, node)
+  if (!serverProcess) return undefined
+  const { command, folder, user } = serverProcess
   const [java = 'java'] = command
   // Keep only the jars. The class path's folders hold the logger's settings, which would write into the real server's
   // log.
-  const classPath = listClassPath(process)
-    .filter(part => /(\.jar|\*)$/.test(part))
-    .map(part => resolve(folder, part))
+  const classPath = listClassPath(serverProcess)
+    .filter(classPathEntry => /(\.jar|\*)$/.test(classPathEntry))
+    .map(jarPath => resolve(folder, jarPath))
     .join(':')
   return classPath ? { java, classPath, user: user === 'root' ? 'nobody' : user } : undefined
 }
 
-async function findServerOn(host: Host, home: string | undefined): Promise<ZookeeperInstall> {
-  const { stdout, ...result } = await host.run(findZookeeperInstallScript, {
+async function findServerOn(host: Host, zookeeperHome: string | undefined): Promise<ZookeeperInstall> {
+  const { stdout, ...scriptResult } = await host.run(findZookeeperInstallScript, {
     purpose: 'looking for ZooKeeper',
     runAs: 'root',
-    variables: { home: home ?? '' },
+    variables: { home: zookeeperHome ?? '' },
     timeoutMs,
   })
-  if (result.exit === 0) return parseZookeeperInstall(stdout)
+  if (scriptResult.exit === 0) return parseZookeeperInstall(stdout)
   throw new DcosctlError('REFUSED', {
-    what: `No scratch ZooKeeper can be started on ${host.name}: ${formatScriptFailureReason(result)}.`,
+    what: `No scratch ZooKeeper can be started on ${host.name}: ${formatScriptFailureReason(scriptResult)}.`,
     state: 'Nothing was written there.',
     next: [suggest`say where it is:  --zookeeper-home DIR`],
   })
 }
 
-async function assertEnoughDiskAndMemory(host: Host, files: UnpackedFiles): Promise<void> {
-  const [disk = '', memory = ''] = (await runStep(host, freeResourcesScript)).split('\n')
+async function assertEnoughDiskAndMemory(host: Host, unpackedFiles: UnpackedFiles): Promise<void> {
+  const [freeDiskKib = '', freeMemoryMib = ''] = (await runStep(host, freeResourcesScript)).split('\n')
   const refuse = (reason: string) =>
     new DcosctlError('REFUSED', {
       what: `${host.name} has too little room for a drill: ${reason}.`,
       state: 'Nothing was written there.',
       next: [suggest`drill on this host:  dcosctl backup verify --drill`],
     })
-  const neededBytes = estimateScratchDiskBytes(files) + reservedDiskBytes
-  if (!(Number(disk) * 1024 >= neededBytes))
-    throw refuse(`${formatBytes(Number(disk) * 1024)} free in /var/tmp, wanted ${formatBytes(neededBytes)}`)
-  const heap = estimateScratchHeapMb(files.snapshotBytes)
-  if (!(Number(memory) >= heap + reservedMemoryMb))
-    throw refuse(`${memory} MiB of memory available, wanted ${heap + reservedMemoryMb} MiB`)
+  const neededDiskBytes = estimateScratchDiskBytes(unpackedFiles) + reservedDiskBytes
+  if (!(Number(freeDiskKib) * 1024 >= neededDiskBytes))
+    throw refuse(`${formatBytes(Number(freeDiskKib) * 1024)} free in /var/tmp, wanted ${formatBytes(neededDiskBytes)}`)
+  const heapMb = estimateScratchHeapMb(unpackedFiles.snapshotBytes)
+  if (!(Number(freeMemoryMib) >= heapMb + reservedMemoryMb))
+    throw refuse(`${freeMemoryMib} MiB of memory available, wanted ${heapMb + reservedMemoryMb} MiB`)
 }
 
 /**
@@ -164,15 +164,15 @@ async function unprivilegedUser(host: Host, server: ServiceDataLocation): Promis
   if (stdout.trim() !== 'root') return stdout.trim()
   const ownerText =
     server.owner ?? (await runStep(host, 'systemctl show -p User "$unit"', { variables: { unit: server.unit } }))
-  const owner = ownerText.trim().replace(/^User=/, '')
-  return owner === '' || owner === 'root' ? 'nobody' : owner
+  const serviceUser = ownerText.trim().replace(/^User=/, '')
+  return serviceUser === '' || serviceUser === 'root' ? 'nobody' : serviceUser
 }
 
-async function* fileOf(path: string, progress: (bytes: number) => void): AsyncGenerator<Uint8Array> {
-  for await (const piece of createReadStream(path, { highWaterMark: uploadChunkBytes })) {
-    if (!(piece instanceof Uint8Array)) throw new TypeError('a file is made of bytes')
-    yield piece
-    progress(piece.length)
+async function* fileOf(path: string, onProgress: (chunkBytes: number) => void): AsyncGenerator<Uint8Array> {
+  for await (const chunk of createReadStream(path, { highWaterMark: uploadChunkBytes })) {
+    if (!(chunk instanceof Uint8Array)) throw new TypeError('a file is made of bytes')
+    yield chunk
+    onProgress(chunk.length)
   }
 }
 
@@ -184,17 +184,17 @@ interface ServerUnitOptions extends ZookeeperInstall, ScratchServerOptions {
 
 async function startOn(host: Host, settings: ServerUnitOptions): Promise<ScratchServer> {
   const { java, classPath, folder, unit, user, seconds, port } = settings
-  const config = `${folder}/${scratchConfigFileName}`
-  await host.put(config, Buffer.from(buildScratchConfig(settings)), { runAs: { user }, mode: 0o600 })
-  const command = [java, ...buildScratchJavaOptions(settings), '-cp', classPath, zookeeperMainClass, config]
+  const configPath = `${folder}/${scratchConfigFileName}`
+  await host.put(configPath, Buffer.from(buildScratchConfig(settings)), { runAs: { user }, mode: 0o600 })
+  const javaCommand = [java, ...buildScratchJavaOptions(settings), '-cp', classPath, zookeeperMainClass, configPath]
   const log = `${folder}/${scratchLogFileName}`
-  const args = [folder, String(seconds), log, ...command]
+  const args = [folder, String(seconds), log, ...javaCommand]
   await runStep(host, startScript, { variables: { unit, user, unitScript: serverUnitScript }, args })
   return {
     dial: () => host.connect(port, { timeoutMs, loopback: true }),
     async hasEnded() {
-      const [state, ...lines] = (await runStep(host, endedScript, { variables: { unit, log, user } })).split('\n')
-      return state === 'ended' ? lines.join('\n') : undefined
+      const [unitState, ...lines] = (await runStep(host, endedScript, { variables: { unit, log, user } })).split('\n')
+      return unitState === 'ended' ? lines.join('\n') : undefined
     },
     // Stop only the unit. The folder is removed later, when the trial restore's host is closed.
     stop: async () =>

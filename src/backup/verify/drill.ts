@@ -19,7 +19,7 @@ import {
 export interface TrialRestoreHost {
   /** A phrase for messages, such as `on this host` or `on m3`. */
   readonly label: string
-  start(options: Omit<ScratchServerOptions, 'folder'>): Promise<ScratchServer>
+  start(serverOptions: Omit<ScratchServerOptions, 'folder'>): Promise<ScratchServer>
 }
 
 export interface TrialRestoreResult extends ScratchServerComparison {
@@ -37,9 +37,9 @@ const maxPortAttempts = 3
  * @throws Error if no server can be started
  */
 export async function runTrialRestore(
-  replay: ReplayedZookeeperFiles,
+  replayedBackup: ReplayedZookeeperFiles,
   trialHost: TrialRestoreHost,
-  progress: (doneCount: number) => void,
+  progress: (comparedCount: number) => void,
 ): Promise<TrialRestoreResult> {
   const emptyResult = {
     place: trialHost.label,
@@ -52,28 +52,28 @@ export async function runTrialRestore(
   }
   let runningServer: RunningScratchServer
   try {
-    runningServer = await servingOn(trialHost, replay)
+    runningServer = await servingOn(trialHost, replayedBackup)
   } catch (error) {
     if (!(error instanceof ScratchServerExitedError)) throw error
     return { ...emptyResult, problem: error.message }
   }
   const { server, version, zxid } = runningServer
   try {
-    if (zxid !== replay.zxid)
+    if (zxid !== replayedBackup.zxid)
       return {
         ...emptyResult,
         version,
         zxid,
-        problem: `it serves the state at ${formatHex(zxid)}, not at ${formatHex(replay.zxid)}`,
+        problem: `it serves the state at ${formatHex(zxid)}, not at ${formatHex(replayedBackup.zxid)}`,
       }
     // Replay with the rules of the running version: the pzxid of parents after a fuzzy snapshot depends on it.
     const rules = version.startsWith('3.4.') ? '3.4' : '3.6'
-    const { files, fuzzEnd } = replay
-    const inspection = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: replay.zxid })
-    if (inspection.claim !== 'exact')
+    const { files, fuzzEnd } = replayedBackup
+    const rebuildResult = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: replayedBackup.zxid })
+    if (rebuildResult.claim !== 'exact')
       throw new OperationError(`the files of the backup changed while they were looked at`)
     const comparison = await compareScratchZookeeperWithBackup(await server.dial(), {
-      state: inspection.state,
+      state: rebuildResult.state,
       zxid,
       progress,
     })

@@ -27,21 +27,21 @@ const requiredZnodes = ['/cluster-id', '/mesos', '/marathon'] as const
  * @throws Error that says which value differs
  */
 export async function replayZookeeperBackup(
-  plaintext: AsyncIterable<Uint8Array>,
-  folder: string,
-  content: ObjectContentOfKind<'zookeeper-files'>,
+  archiveStream: AsyncIterable<Uint8Array>,
+  scratchFolder: string,
+  manifestFields: ObjectContentOfKind<'zookeeper-files'>,
   clusterId: string | undefined,
 ): Promise<ReplayedZookeeperFiles> {
-  const files = await unpackZookeeperFiles(plaintext, folder)
-  const fuzzEnd = BigInt(content.fuzzEnd)
+  const files = await unpackZookeeperFiles(archiveStream, scratchFolder)
+  const fuzzEnd = BigInt(manifestFields.fuzzEnd)
   const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd })
   if (inspection.claim !== 'exact') {
-    const reason =
+    const inexactReason =
       inspection.claim === 'none' ? inspection.reason : `it is complete only up to ${formatHex(inspection.zxid)}`
-    throw new OperationError([reason, ...inspection.notes.map(formatZookeeperDamageNote)].join('; '))
+    throw new OperationError([inexactReason, ...inspection.notes.map(formatZookeeperDamageNote)].join('; '))
   }
   const { zxid, transactions, base, state } = inspection
-  assertAsInManifest(content, {
+  assertAsInManifest(manifestFields, {
     exactAt: formatHex(zxid),
     transactions,
     ...(base === undefined ? {} : await snapshotFacts(files, base)),
@@ -55,17 +55,17 @@ export async function replayZookeeperBackup(
  * @throws Error that says which value differs
  */
 export async function replayZookeeperApiCopy(
-  plaintext: AsyncIterable<Uint8Array>,
-  folder: string,
-  content: ObjectContentOfKind<'zookeeper-znodes'>,
+  dumpStream: AsyncIterable<Uint8Array>,
+  scratchFolder: string,
+  manifestFields: ObjectContentOfKind<'zookeeper-znodes'>,
   clusterId: string | undefined,
 ): Promise<ReplayedZookeeperFiles> {
-  const { zxid, znodes, claim, ...copy } = await convertApiCopyToFiles(plaintext)
-  assertAsInManifest(content, { znodes, claim, ...(claim === 'exact' && { zxid: formatHex(zxid) }) })
-  const files = await saveZookeeperFiles(copy.files, folder)
-  const inspection = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
-  if (inspection.claim === 'none') throw new OperationError(inspection.reason)
-  if (clusterId !== undefined) await requireClusterZnodes(inspection.state, clusterId)
+  const { zxid, znodes, claim, ...convertedCopy } = await convertApiCopyToFiles(dumpStream)
+  assertAsInManifest(manifestFields, { znodes, claim, ...(claim === 'exact' && { zxid: formatHex(zxid) }) })
+  const files = await saveZookeeperFiles(convertedCopy.files, scratchFolder)
+  const rebuildResult = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
+  if (rebuildResult.claim === 'none') throw new OperationError(rebuildResult.reason)
+  if (clusterId !== undefined) await requireClusterZnodes(rebuildResult.state, clusterId)
   return { files, fuzzEnd: zxid, zxid, transactions: 0, znodes }
 }
 
@@ -76,17 +76,17 @@ function assertAsInManifest(content: ObjectContentFields, replayedFields: Readon
   }
 }
 
-async function snapshotFacts(files: UnpackedFiles, base: string): Promise<object> {
-  const [snapshot] = parseDataFileNames([base]).snapshots
-  if (!snapshot) return {}
-  const { seal } = await checkSnapshot(decompressSnapshot(files.open(base), snapshot.compression))
-  return { snapshotZxid: formatHex(snapshot.zxid), znodesInSnapshot: seal.znodes }
+async function snapshotFacts(files: UnpackedFiles, snapshotFileName: string): Promise<object> {
+  const [snapshotFile] = parseDataFileNames([snapshotFileName]).snapshots
+  if (!snapshotFile) return {}
+  const { seal } = await checkSnapshot(decompressSnapshot(files.open(snapshotFileName), snapshotFile.compression))
+  return { snapshotZxid: formatHex(snapshotFile.zxid), znodesInSnapshot: seal.znodes }
 }
 
-async function requireClusterZnodes(state: DataTree, clusterId: string): Promise<void> {
+async function requireClusterZnodes(dataTree: DataTree, clusterId: string): Promise<void> {
   const missingZnodes = new Set<string>(requiredZnodes)
-  for await (const [key, { data }] of state.znodes()) {
-    if (!missingZnodes.delete(key) || key !== '/cluster-id') continue
+  for await (const [znodeKey, { data }] of dataTree.znodes()) {
+    if (!missingZnodes.delete(znodeKey) || znodeKey !== '/cluster-id') continue
     const actualId = data?.toString('utf8').trim() ?? ''
     if (actualId !== clusterId)
       throw new OperationError(`/cluster-id in it is ${actualId}, the backup is of ${clusterId}`)

@@ -60,16 +60,16 @@ interface TypedFlags extends Omit<VerifyFlags, 'drillOn' | 'zookeeperHome' | 're
   readonly store?: string | undefined
 }
 
-export function verifyBackupsInEveryStore(ctx: ClusterContext, backupName: string | undefined, typedFlags: TypedFlags) {
+export function verifyBackupsInEveryStore(ctx: ClusterContext, backupName: string | undefined, rawFlags: TypedFlags) {
   const flags = {
-    ...typedFlags,
-    drillOn: typedFlags['drill-on'],
-    zookeeperHome: typedFlags['zookeeper-home'],
-    record: !typedFlags['no-record'],
+    ...rawFlags,
+    drillOn: rawFlags['drill-on'],
+    zookeeperHome: rawFlags['zookeeper-home'],
+    record: !rawFlags['no-record'],
   }
-  return runInEveryStore(ctx, typedFlags.store, async storeCtx => {
-    const isCopy = storeCtx !== ctx
-    if (isCopy && backupName !== undefined && isBackupId(backupName)) await refuseIfNotCopied(storeCtx, backupName)
+  return runInEveryStore(ctx, rawFlags.store, async storeCtx => {
+    const isCopyStore = storeCtx !== ctx
+    if (isCopyStore && backupName !== undefined && isBackupId(backupName)) await refuseIfNotCopied(storeCtx, backupName)
     return verifyBackups(storeCtx, backupName, flags)
   })
 }
@@ -109,19 +109,19 @@ export async function verifyBackups(
     ? orderBackupsToVerify(await (await getBackupCatalog(ctx)).all(), request.level)
     : [await resolveBackupName(ctx, backupName)]
   if (names.length === 0) throw noBackupError(store, cluster) // Having nothing to verify must not count as success.
-  const deadline =
+  const deadlineMs =
     performance.now() + 1000 * (flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within))
-  if (flags.record) await ensureSigningKey(ctx, text => writeStderr(`${text}\n`))
+  if (flags.record) await ensureSigningKey(ctx, keyNotice => writeStderr(`${keyNotice}\n`))
   const runningVersions = fetchMasterDcosVersions(ctx.file)
   const results: AssessedVerificationResult[] = []
   const archivedNames: string[] = []
-  const line = createProgressLine(process.stderr)
+  const progressLine = createProgressLine(process.stderr)
   try {
     for (const backup of names) {
-      if (performance.now() >= deadline) break
+      if (performance.now() >= deadlineMs) break
       const verifyAtLevel = (level: VerificationLevel) =>
-        verifyAndRecordBackup(ctx, store, backup, { ...request, level }, text =>
-          line.show(flags.all ? `${backup}: ${text}` : text),
+        verifyAndRecordBackup(ctx, store, backup, { ...request, level }, progressText =>
+          progressLine.show(flags.all ? `${backup}: ${progressText}` : progressText),
         )
       const pendingResult = verifyAtLevel(request.level).catch((error: unknown) => {
         if (error instanceof WrongIdentityError) error.backup = backup
@@ -130,27 +130,27 @@ export async function verifyBackups(
         return verifyAtLevel('stored')
       })
       const result = await ignoreMissing(pendingResult, error => flags.all && isObjectArchivedError(error))
-      line.show('')
+      progressLine.show('')
       if (!result) {
         archivedNames.push(backup)
         continue
       }
       const { manifest, signed, verification } = result
       const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
-      const versions = { running: await runningVersions, backupVersions }
+      const dcosVersions = { running: await runningVersions, backupVersions }
       results.push({
         ...result,
-        assessment: manifest && signed && assessBackup({ manifest, signed, verification }, versions),
+        assessment: manifest && signed && assessBackup({ manifest, signed, verification }, dcosVersions),
       })
       if (result.unrecorded !== undefined)
         writeStderr(`Warning: the result for ${backup} could not be saved: ${result.unrecorded}\n`)
     }
   } finally {
-    line.close()
+    progressLine.close()
   }
   if (archivedNames.length === names.length) throw allArchivedError(store.where)
   const left = names.length - results.length - archivedNames.length
-  const texts = [
+  const reportSections = [
     ...results.map(result => {
       if (result.assessment && result.findings.length === 0)
         return [formatVerification(result), ...describeRestorability(result.assessment).flatMap(wrapReportLine)].join(
@@ -166,12 +166,12 @@ export async function verifyBackups(
     flags.all || !firstResult
       ? { store: store.where, backups: results.map(verificationToJson), left, archived: archivedNames }
       : { store: store.where, ...verificationToJson(firstResult) }
-  return { text: texts.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, results) }
+  return { text: reportSections.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, results) }
 }
 
-const allArchivedError = (location: string): DcosctlError =>
+const allArchivedError = (storeLocation: string): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: `Nothing was verified: every backup in ${location} is archived.`,
+    what: `Nothing was verified: every backup in ${storeLocation} is archived.`,
     next: [suggest`take a backup:  dcosctl backup`],
   })
 
@@ -201,10 +201,10 @@ function refuseConflictingFlags(
     )
 }
 
-function secondsOf(text: string): number {
-  const seconds = parseDuration(text)
+function secondsOf(durationText: string): number {
+  const seconds = parseDuration(durationText)
   if (seconds !== undefined && seconds > 0) return seconds
-  throw usageError(`--within ${text} is not a duration such as 90s, 30m or 2h.`)
+  throw usageError(`--within ${durationText} is not a duration such as 90s, 30m or 2h.`)
 }
 
 /**

@@ -62,7 +62,7 @@ export interface BackupVerificationResult extends IntegrityCheckResult {
   readonly verification: VerificationRecord
 }
 
-export type ProgressCallback = (text: string) => void
+export type ProgressCallback = (progressText: string) => void
 
 /**
  * Verifies one backup and, if asked, records the result.
@@ -76,21 +76,21 @@ export async function verifyAndRecordBackup(
   log: ProgressCallback,
 ): Promise<BackupVerificationResult> {
   const { cluster } = ctx.file
-  const result = await readManifest(store, cluster.name, backup)
-  const manifest = 'manifest' in result ? result.manifest : undefined
+  const manifestResult = await readManifest(store, cluster.name, backup)
+  const manifest = 'manifest' in manifestResult ? manifestResult.manifest : undefined
   const isEncrypted = manifest !== undefined && manifest.encryption !== 'none'
   const isDeep = request.level === 'opened' || request.level === 'drilled'
   if (isEncrypted && request.identity === undefined && isDeep) {
     throw missingAgeKeyError(backup)
   }
   const decrypt = isEncrypted && request.identity !== undefined ? await loadAgeDecrypter(request.identity) : undefined
-  const job = { ctx, store, backup, request, decrypt, log }
+  const verifyJob = { ctx, store, backup, request, decrypt, log }
   const outcome =
     isDeep && manifest
-      ? await withScratchFolder(estimateScratchBytes(manifest), folder => verifyDeep(job, manifest, folder))
-      : await verifyFlat(job, isEncrypted)
-  const verification = await withEarlierResults(job, outcome)
-  const recordError = request.record && manifest ? await record(job, verification) : undefined
+      ? await withScratchFolder(estimateScratchBytes(manifest), folder => verifyDeep(verifyJob, manifest, folder))
+      : await verifyFlat(verifyJob, isEncrypted)
+  const verification = await withEarlierResults(verifyJob, outcome)
+  const recordError = request.record && manifest ? await record(verifyJob, verification) : undefined
   const signature = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
   return { ...outcome, signed: signature, unrecorded: recordError, verification }
 }
@@ -110,13 +110,13 @@ async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome
   const { ctx, store, backup, request, decrypt, log } = job
   const lacksKey = isEncrypted && decrypt === undefined && request.level === 'decoded'
   const level = lacksKey ? 'stored' : request.level
-  const verification = await verifyBackupAgainstManifest(store, ctx.file.cluster.name, backup, {
+  const integrityResult = await verifyBackupAgainstManifest(store, ctx.file.cluster.name, backup, {
     level: level === 'stored' ? level : { decode: decodeAndValidateBackupObject, ...(decrypt ? { decrypt } : {}) },
     progress: percent(log),
   })
   return {
-    ...verification,
-    reached: reachedOf(verification.findings, level),
+    ...integrityResult,
+    reached: reachedOf(integrityResult.findings, level),
     short: lacksKey ? 'encrypted; use --age-identity FILE to check more' : undefined,
     zookeeper: undefined,
     remarks: [],
@@ -124,24 +124,24 @@ async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome
   }
 }
 
-async function verifyDeep(job: VerifyJob, manifest: Manifest, folder: string): Promise<Outcome> {
+async function verifyDeep(job: VerifyJob, manifest: Manifest, scratchFolder: string): Promise<Outcome> {
   const { ctx, store, request, decrypt, log } = job
   const { cluster } = ctx.file
   const { backup } = manifest
-  const { decode, result } = createBackupContentVerifier(folder, getExpectedClusterId(ctx))
-  const verification = await verifyBackupAgainstManifest(store, cluster.name, backup, {
+  const { decode, result } = createBackupContentVerifier(scratchFolder, getExpectedClusterId(ctx))
+  const integrityResult = await verifyBackupAgainstManifest(store, cluster.name, backup, {
     level: { decode, ...(decrypt ? { decrypt } : {}) },
     progress: percent(log),
   })
   const { zookeeper, remarks, findings: deepFindings, staleEntries } = result()
-  const findings = [...verification.findings, ...deepFindings]
+  const findings = [...integrityResult.findings, ...deepFindings]
   const openedResult = {
-    ...verification,
+    ...integrityResult,
     findings,
     zookeeper,
     remarks,
     short: undefined,
-    ...(verification.manifest && { manifest: withBehind(verification.manifest, staleEntries) }),
+    ...(integrityResult.manifest && { manifest: withBehind(integrityResult.manifest, staleEntries) }),
   }
   if (request.level !== 'drilled' || findings.length > 0)
     return { ...openedResult, reached: reachedOf(findings, 'opened'), drilled: undefined }
@@ -159,18 +159,18 @@ async function drillEtcd(
   { ctx, store, request, decrypt, log }: VerifyJob,
   { backup, objects }: Manifest,
 ): Promise<Pick<Outcome, 'etcdDrill' | 'findings'>> {
-  const object = objects.find(candidate => hasObjectKind(candidate, 'etcd'))
-  if (!object) return { findings: [] }
+  const etcdObject = objects.find(backupObject => hasObjectKind(backupObject, 'etcd'))
+  if (!etcdObject) return { findings: [] }
   log('starting a scratch etcd')
   const backupRef = { store, cluster: ctx.file.cluster.name, backup }
   const etcdDrill = await runEtcdDrill(ctx, {
     node: request.drillOn,
-    snapshotBytes: Number(object.content.snapshotBytes ?? object.plainBytes),
-    readSnapshot: () => readSnapshotFromEtcdArchive(readBackupObject(backupRef, object, decrypt)),
+    snapshotBytes: Number(etcdObject.content.snapshotBytes ?? etcdObject.plainBytes),
+    readSnapshot: () => readSnapshotFromEtcdArchive(readBackupObject(backupRef, etcdObject, decrypt)),
   })
   if (etcdDrill.is !== 'failed') return { etcdDrill, findings: [] }
   const wanted = 'an etcd with the keys of the backup'
-  return { etcdDrill, findings: [{ object: object.name, fault: 'differs', saw: etcdDrill.why, wanted }] }
+  return { etcdDrill, findings: [{ object: etcdObject.name, fault: 'differs', saw: etcdDrill.why, wanted }] }
 }
 
 /**
@@ -180,9 +180,9 @@ async function drillEtcd(
 const withBehind = (manifest: Manifest, gapsByObject: DeepVerificationFindings['staleEntries']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {
-    const gaps = gapsByObject.get(object.name)
-    return gaps && hasObjectKind(object, 'replicated-logs')
-      ? { ...object, content: { ...object.content, behind: gaps } }
+    const staleEntries = gapsByObject.get(object.name)
+    return staleEntries && hasObjectKind(object, 'replicated-logs')
+      ? { ...object, content: { ...object.content, behind: staleEntries } }
       : object
   }),
 })
@@ -191,7 +191,7 @@ async function runDrill(
   { ctx, request, log }: VerifyJob,
   zookeeper: ReplayedZookeeperFiles,
 ): Promise<TrialRestoreResult> {
-  const compared = (doneCount: number) => log(`compared ${doneCount} of ${zookeeper.znodes} znodes`)
+  const compared = (comparedCount: number) => log(`compared ${comparedCount} of ${zookeeper.znodes} znodes`)
   if (request.drillOn === undefined) {
     log('starting a scratch ZooKeeper')
     return runTrialRestore(zookeeper, await prepareLocalTrialRestore(zookeeper.files, request.zookeeperHome), compared)
@@ -202,8 +202,8 @@ async function runDrill(
     request.drillOn,
     zookeeper.files,
     request.zookeeperHome,
-    bytes => {
-      sentBytes += bytes
+    chunkBytes => {
+      sentBytes += chunkBytes
       log(`${Math.floor((100 * sentBytes) / Math.max(1, zookeeper.files.bytes))} %  to ${request.drillOn}`)
     },
   )
@@ -221,15 +221,15 @@ function differencesIn(object: string, { problem, differences }: TrialRestoreRes
 }
 
 const percent =
-  (log: ProgressCallback) =>
+  (showProgress: ProgressCallback) =>
   ({ object, bytes, total }: { readonly object: string; readonly bytes: number; readonly total: number }) =>
-    log(`${Math.floor((100 * bytes) / Math.max(1, total))} %  ${object}`)
+    showProgress(`${Math.floor((100 * bytes) / Math.max(1, total))} %  ${object}`)
 
 const estimateScratchBytes = ({ objects }: Manifest): number => {
-  const totalBytes = objects
+  const zookeeperBytes = objects
     .filter(({ content }) => isZookeeperObjectKind(content.kind))
     .reduce((sum, { plainBytes }) => sum + plainBytes, 0)
-  return estimateScratchDiskBytes({ bytes: totalBytes, snapshotBytes: totalBytes })
+  return estimateScratchDiskBytes({ bytes: zookeeperBytes, snapshotBytes: zookeeperBytes })
 }
 
 /** Returns the verification level that a finding fails. The levels below it passed. */

@@ -15,10 +15,10 @@ import type { BackupVerificationResult } from './verify-one.ts'
 export function formatVerification(result: BackupVerificationResult): string {
   const { findings, objects, bytes, backup, reached, short, signed } = result
   if (findings.length > 0) return findingsTable(result)
-  const level = short === undefined ? reached : `${reached} (${short})`
+  const reachedLevelText = short === undefined ? reached : `${reached} (${short})`
   const verdictText = signed?.by === 'trusted' ? 'is intact' : 'matches its manifest'
   return [
-    `Backup ${backup} ${verdictText}: ${objects} objects, ${formatBytes(bytes)}, ${level}.`,
+    `Backup ${backup} ${verdictText}: ${objects} objects, ${formatBytes(bytes)}, ${reachedLevelText}.`,
     ...detailsOf(result).flatMap(wrapReportLine),
     ...(signed ? [`${capitalize(formatSignatureStatus(signed))}.`] : []),
   ].join('\n')
@@ -32,14 +32,14 @@ function detailsOf({ zookeeper, drilled, etcdDrill, remarks, manifest }: BackupV
   }
   if (drilled) {
     const { version, place, znodes, differing, excluded } = drilled
-    const kinds = new Set(manifest?.objects.map(({ content }) => content.kind))
+    const objectKinds = new Set(manifest?.objects.map(({ content }) => content.kind))
     lines.push(`A scratch ZooKeeper ${version} ${place} started from it.`)
     lines.push(`${znodes} znodes compared, ${differing === 0 ? 'no difference' : `${differing} differ`}.`)
     if (excluded.length > 0) lines.push(`Not compared, because the server changes it: ${excluded.join(', ')}.`)
-    if (kinds.has('replicated-logs'))
+    if (objectKinds.has('replicated-logs'))
       lines.push('The replicated logs were decoded, but no Mesos was started from them.')
     if (etcdDrill) lines.push(describeEtcdDrill(etcdDrill))
-    if (kinds.has('iam-database')) lines.push('The IAM dump is complete SQL, but no CockroachDB has loaded it.')
+    if (objectKinds.has('iam-database')) lines.push('The IAM dump is complete SQL, but no CockroachDB has loaded it.')
   }
   return [...lines, ...remarks]
 }
@@ -62,24 +62,24 @@ function findingsTable({ findings, drilled }: BackupVerificationResult): string 
 
 /** Returns the error for damaged or untrusted backups, or undefined if all are intact and trusted. */
 export const damagedOrUntrustedBackupsError = (
-  location: string,
+  storeLocation: string,
   results: readonly BackupVerificationResult[],
-): DcosctlError | undefined => backupDamageError(location, results) ?? trustError(location, results)
+): DcosctlError | undefined => backupDamageError(storeLocation, results) ?? trustError(storeLocation, results)
 
 export function backupDamageError(
-  location: string,
+  storeLocation: string,
   results: readonly BackupVerificationResult[],
 ): DcosctlError | undefined {
-  const failures = results.filter(({ findings }) => findings.length > 0)
-  if (failures.length === 0) return undefined
-  const messages = failures.map(({ backup, findings }) => {
+  const damagedBackups = results.filter(({ findings }) => findings.length > 0)
+  if (damagedBackups.length === 0) return undefined
+  const messages = damagedBackups.map(({ backup, findings }) => {
     const objectNames = [...new Set(findings.map(({ object }) => object))]
     const isDrillFailure = findings.every(({ fault }) => fault === 'differs')
     return `Backup ${backup} is ${isDrillFailure ? 'not restored correctly' : 'damaged'}: ${objectNames.join(', ')}.`
   })
   return new DcosctlError('CHECK_FAILED', {
     what: messages,
-    state: `The backup in ${location} was not changed.`,
+    state: `The backup in ${storeLocation} was not changed.`,
     next: [suggest`take a new backup:  dcosctl backup`, suggest`see the others:  dcosctl backup list`],
   })
 }
@@ -88,19 +88,19 @@ export function backupDamageError(
  * Returns the error for backups without a trusted signature. Anyone who can write to the store can write a backup with
  * matching digests.
  */
-function trustError(location: string, results: readonly BackupVerificationResult[]): DcosctlError | undefined {
+function trustError(storeLocation: string, results: readonly BackupVerificationResult[]): DcosctlError | undefined {
   const untrustedBackups = results.flatMap(({ backup, signed }) =>
     !signed || signed.by === 'trusted' ? [] : [{ backup, signed }],
   )
-  const [firstBackup] = untrustedBackups
-  if (!firstBackup) return undefined
+  const [firstUntrusted] = untrustedBackups
+  if (!firstUntrusted) return undefined
   return new DcosctlError('CHECK_FAILED', {
     what: untrustedBackups.map(({ backup, signed }) => `${backup} can't be trusted: ${formatSignatureStatus(signed)}.`),
-    state: `Its files match its manifest, but anybody who can write to ${location} can change both.`,
+    state: `Its files match its manifest, but anybody who can write to ${storeLocation} can change both.`,
     next: [
       untrustedBackups.filter(({ signed }) => signed.by === 'nobody').length > 1
         ? suggest`version 0.1 signed nothing; see what differs in its backups, and sign them:  dcosctl backup sign --all --reason '…'`
-        : suggest`if you know that it is yours, sign it:  dcosctl backup sign ${firstBackup.backup} --reason '…'`,
+        : suggest`if you know that it is yours, sign it:  dcosctl backup sign ${firstUntrusted.backup} --reason '…'`,
       'if another host of yours took it, add its key to `signers` in the cluster file',
     ],
   })
@@ -112,11 +112,11 @@ export interface AssessedVerificationResult extends BackupVerificationResult {
 }
 
 export function verificationToJson(result: AssessedVerificationResult) {
-  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...fields } = result
+  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...otherFields } = result
   return {
-    ...fields,
+    ...otherFields,
     restores: assessment?.restores ?? [],
-    well: fields.findings.length === 0 && fields.signed?.by === 'trusted',
+    well: otherFields.findings.length === 0 && otherFields.signed?.by === 'trusted',
     ...(zookeeper
       ? {
           zookeeper: {

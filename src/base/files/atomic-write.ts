@@ -10,23 +10,23 @@ import { hasErrorCode } from '../errors.ts'
  * or a node exporter would pick up.
  */
 export async function writeFileAtomically(path: string, content: string | Uint8Array, mode: number): Promise<void> {
-  const folder = dirname(path)
-  const temporary = join(folder, `.${basename(path).replaceAll('.', '_')}.${randomBytes(6).toString('hex')}.new`)
+  const parentFolder = dirname(path)
+  const temporary = join(parentFolder, `.${basename(path).replaceAll('.', '_')}.${randomBytes(6).toString('hex')}.new`)
   try {
-    const file = await open(temporary, 'wx', mode)
+    const temporaryFile = await open(temporary, 'wx', mode)
     try {
-      await file.writeFile(content)
-      await file.chmod(mode) // The umask may have removed bits from the mode, so set it again.
-      await file.sync()
+      await temporaryFile.writeFile(content)
+      await temporaryFile.chmod(mode) // The umask may have removed bits from the mode, so set it again.
+      await temporaryFile.sync()
     } finally {
-      await file.close()
+      await temporaryFile.close()
     }
     await rename(temporary, path)
   } catch (error) {
     await rm(temporary, { force: true })
     throw error
   }
-  await fsyncFolder(folder)
+  await fsyncFolder(parentFolder)
 }
 
 /** Makes renames and removals in this folder durable. */
@@ -43,7 +43,7 @@ export async function fsyncFolder(folder: string): Promise<void> {
  * Flushes an open folder to disk, and ignores "not supported". SMB shares can't fsync a folder before Linux 4.17, and
  * don't need to, because their folders change synchronously (commit 6e70c267e68d).
  */
-export const fsyncFolderHandle = (folder: FileHandle): Promise<void> =>
-  folder.sync().catch((error: unknown) => {
+export const fsyncFolderHandle = (folderHandle: FileHandle): Promise<void> =>
+  folderHandle.sync().catch((error: unknown) => {
     if (!hasErrorCode(error, 'EINVAL', 'ENOTSUP')) throw error
   })

@@ -15,11 +15,11 @@ const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants
 const getLogPaths = (folder: string) => ({ older: join(folder, 'debug.log.1'), newer: join(folder, 'debug.log') })
 
 /** Starts writing `debug.log`, which is rotated to `debug.log.1` when full. Returns a function that stops logging. */
-export function startDebugLogFile(folder: string, maxBytes = defaultMaxBytes): () => void {
-  const { older, newer } = getLogPaths(folder)
+export function startDebugLogFile(runFolder: string, maxBytes = defaultMaxBytes): () => void {
+  const { older, newer } = getLogPaths(runFolder)
   let pendingText = ''
 
-  const append = (text: string): void => {
+  const appendToLog = (text: string): void => {
     const fd = openSync(newer, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK, 0o600)
     try {
       appendFileSync(fd, text)
@@ -31,31 +31,31 @@ export function startDebugLogFile(folder: string, maxBytes = defaultMaxBytes): (
       closeSync(fd)
     }
   }
-  const flush = (): void => {
+  const flushPendingText = (): void => {
     try {
-      if (pendingText) append(pendingText)
+      if (pendingText) appendToLog(pendingText)
     } catch {
       // If the log can't be written, drop the pending lines. The next flush tries again with new ones.
     }
     pendingText = ''
   }
 
-  const timer = setInterval(flush, flushEveryMs).unref()
-  process.on('exit', flush)
-  const stop = recordDebugLog(line => {
+  const flushTimer = setInterval(flushPendingText, flushEveryMs).unref()
+  process.on('exit', flushPendingText)
+  const stopRecording = recordDebugLog(line => {
     pendingText += line
-    if (pendingText.length >= flushAtLength) flush()
+    if (pendingText.length >= flushAtLength) flushPendingText()
   })
   return () => {
-    stop()
-    clearInterval(timer)
-    process.off('exit', flush)
-    flush()
+    stopRecording()
+    clearInterval(flushTimer)
+    process.off('exit', flushPendingText)
+    flushPendingText()
   }
 }
 
 /** Returns the debug log of a run, or an empty string if it has none. */
 export async function readDebugLog(folder: string): Promise<string> {
-  const parts = await Promise.all(Object.values(getLogPaths(folder)).map(path => ignoreMissing(readFile(path, 'utf8'))))
-  return parts.join('')
+  const texts = await Promise.all(Object.values(getLogPaths(folder)).map(path => ignoreMissing(readFile(path, 'utf8'))))
+  return texts.join('')
 }

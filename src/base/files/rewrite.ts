@@ -14,17 +14,17 @@ interface RewritableFile {
 
 /** @throws if the file could not be replaced, or is not UTF-8 */
 export async function openForRewrite(path: string): Promise<RewritableFile> {
-  const target = await realpath(path)
-  await Promise.all([target, dirname(target)].map(checkedPath => access(checkedPath, constants.W_OK)))
-  const content = await readFile(target)
-  if (!isUtf8(content)) throw new OperationError('it is not plain UTF-8')
+  const realPath = await realpath(path)
+  await Promise.all([realPath, dirname(realPath)].map(checkedPath => access(checkedPath, constants.W_OK)))
+  const fileBytes = await readFile(realPath)
+  if (!isUtf8(fileBytes)) throw new OperationError('it is not plain UTF-8')
   return {
-    text: content.toString(),
+    text: fileBytes.toString(),
     async save(newText) {
-      const { mode, uid, gid } = await stat(target)
-      await writeFileAtomically(target, newText, mode & 0o777)
+      const { mode, uid, gid } = await stat(realPath)
+      await writeFileAtomically(realPath, newText, mode & 0o777)
       // Only root can give a file away, and only root needs to.
-      await chown(target, uid, gid).catch(() => {})
+      await chown(realPath, uid, gid).catch(() => {})
     },
   }
 }

@@ -27,15 +27,15 @@ export async function withScratchFolder<T>(requiredBytes: number, work: (folder:
 
 /** Runs `work`, and then removes `folder` with everything in it. */
 export async function removeFolderAfter<T>(folder: string, work: (folder: string) => Promise<T>): Promise<T> {
-  const janitor = spawn('/bin/sh', ['-c', withVariables(cleanupScript, { folder }), 'dcosctl-janitor'], {
+  const cleanupProcess = spawn('/bin/sh', ['-c', withVariables(cleanupScript, { folder }), 'dcosctl-janitor'], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   })
-  const exitPromise = once(janitor, 'exit')
+  const cleanupExit = once(cleanupProcess, 'exit')
   try {
     return await work(folder)
   } finally {
-    janitor.stdin.end()
-    await exitPromise
+    cleanupProcess.stdin.end()
+    await cleanupExit
   }
 }

@@ -8,13 +8,13 @@ import { formatBytes } from '../text/format.ts'
  * Reads an open file and counts the bytes as it goes, because pipes have no size and logs may grow.
  * @throws OperationError if the file is larger than `maxBytes`
  */
-export async function readWithSizeLimit(file: FileHandle, maxBytes: number): Promise<Buffer> {
+export async function readWithSizeLimit(fileHandle: FileHandle, maxBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = []
-  let size = 0
-  for await (const chunk of file.createReadStream({ autoClose: false, highWaterMark: 65_536 })) {
+  let bytesRead = 0
+  for await (const chunk of fileHandle.createReadStream({ autoClose: false, highWaterMark: 65_536 })) {
     chunks.push(chunk)
-    size += chunk.length
-    if (size > maxBytes) throw new OperationError(`it is larger than ${formatBytes(maxBytes)}`)
+    bytesRead += chunk.length
+    if (bytesRead > maxBytes) throw new OperationError(`it is larger than ${formatBytes(maxBytes)}`)
   }
   return Buffer.concat(chunks)
 }
@@ -24,11 +24,11 @@ export async function readWithSizeLimit(file: FileHandle, maxBytes: number): Pro
  * @throws OperationError if the file is larger than `maxBytes`, or the error of `open`
  */
 export async function readSmallFileBytes(path: string, maxBytes: number): Promise<Buffer> {
-  const file = await open(path, 'r')
+  const fileHandle = await open(path, 'r')
   try {
-    return await readWithSizeLimit(file, maxBytes)
+    return await readWithSizeLimit(fileHandle, maxBytes)
   } finally {
-    await file.close()
+    await fileHandle.close()
   }
 }
 

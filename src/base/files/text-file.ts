@@ -25,8 +25,8 @@ const byteOrderMark = '\uFEFF'
 export function encodeText(text: string, encoding: TextEncoding): Buffer {
   if (encoding === 'utf-8') return Buffer.from(text)
   if (encoding === 'utf-8-bom') return Buffer.from(byteOrderMark + text)
-  const bytes = Buffer.from(byteOrderMark + text, 'utf16le')
-  return encoding === 'utf-16le' ? bytes : bytes.swap16()
+  const utf16Bytes = Buffer.from(byteOrderMark + text, 'utf16le')
+  return encoding === 'utf-16le' ? utf16Bytes : utf16Bytes.swap16()
 }
 
 function detectEncoding(bytes: Buffer): TextEncoding {
@@ -41,27 +41,27 @@ export function decodeText(bytes: Buffer): DecodedText {
 }
 
 function findEncodingProblem(bytes: Buffer, text: string, encoding: TextEncoding): EncodingProblem | undefined {
-  const problemAfter = (precedingText: string, reason: string) => ({
+  const buildProblem = (precedingText: string, reason: string) => ({
     line: countLines(precedingText),
     says: `${reason}; save the file as UTF-8`,
   })
   const nul = text.indexOf('\0')
-  if (nul >= 0) return problemAfter(text.slice(0, nul), 'it has zero bytes, like UTF-16 without a byte-order mark')
+  if (nul >= 0) return buildProblem(text.slice(0, nul), 'it has zero bytes, like UTF-16 without a byte-order mark')
   const isUtf16 = encoding.startsWith('utf-16')
   if (!isUtf16 && isUtf8(bytes)) return undefined
   // A file may really contain U+FFFD, so look for the first byte that decoding has changed.
-  const encodedBytes = encodeText(text, encoding)
-  if (encodedBytes.equals(bytes)) return undefined
-  let offset = 0
-  while (offset < bytes.length && bytes[offset] === encodedBytes[offset]) offset++
-  const prefix = new TextDecoder(isUtf16 ? encoding : 'utf-8').decode(bytes.subarray(0, offset))
-  return problemAfter(prefix, isUtf16 ? 'a character is not UTF-16' : 'a character is not UTF-8 (perhaps Latin-1)')
+  const reencodedBytes = encodeText(text, encoding)
+  if (reencodedBytes.equals(bytes)) return undefined
+  let mismatchOffset = 0
+  while (mismatchOffset < bytes.length && bytes[mismatchOffset] === reencodedBytes[mismatchOffset]) mismatchOffset++
+  const validPrefix = new TextDecoder(isUtf16 ? encoding : 'utf-8').decode(bytes.subarray(0, mismatchOffset))
+  return buildProblem(validPrefix, isUtf16 ? 'a character is not UTF-16' : 'a character is not UTF-8 (perhaps Latin-1)')
 }
 
 function countLines(text: string): number {
-  let lines = 1
-  for (let offset = text.indexOf('\n'); offset >= 0; offset = text.indexOf('\n', offset + 1)) lines++
-  return lines
+  let lineCount = 1
+  for (let offset = text.indexOf('\n'); offset >= 0; offset = text.indexOf('\n', offset + 1)) lineCount++
+  return lineCount
 }
 
 /**

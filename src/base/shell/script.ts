@@ -9,7 +9,7 @@ export type ScriptVariables = Readonly<Record<string, string | number>>
  * Returns the script with its libraries in place of the lines that include them, each only once. The build replaces
  * every call with its result, so both arguments must be written as in `readScript(import.meta, 'name.sh')`.
  */
-export function readScript(module: Pick<ImportMeta, 'dirname'>, name: string): string {
+export function readScript(importMeta: Pick<ImportMeta, 'dirname'>, fileName: string): string {
   const includedPaths = new Set<string>()
   const expand = (path: string): string => {
     if (includedPaths.has(path)) return ''
@@ -17,7 +17,7 @@ export function readScript(module: Pick<ImportMeta, 'dirname'>, name: string): s
     const text = readFileSync(path, 'utf8')
     return text.replaceAll(/^\. (\.\.?\/\S+\.sh)\n/gm, (_, library: string) => expand(resolve(dirname(path), library)))
   }
-  return expand(resolve(module.dirname, name))
+  return expand(resolve(importMeta.dirname, fileName))
 }
 
 /** Returns the script with an assignment for each variable before it. */

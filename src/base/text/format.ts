@@ -14,13 +14,13 @@ export const formatFullList = (items: readonly string[]): string =>
 export function formatBytes(bytes: number): string {
   if (bytes < 1024) return `${bytes} B`
   const units = ['KiB', 'MiB', 'GiB', 'TiB']
-  let value = bytes / 1024
-  let unit = 0
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024
-    unit++
+  let scaledSize = bytes / 1024
+  let unitIndex = 0
+  while (scaledSize >= 1024 && unitIndex < units.length - 1) {
+    scaledSize /= 1024
+    unitIndex++
   }
-  return `${value.toFixed(1)} ${units[unit]}`
+  return `${scaledSize.toFixed(1)} ${units[unitIndex]}`
 }
 
 /** Formats a time like `2026-11-20 02:10 UTC`. */

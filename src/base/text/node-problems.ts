@@ -17,10 +17,10 @@ function withoutNode({ node, message }: NodeMessage): string {
 
 /** Returns a text for each cause, such as `m1 has no leader (likewise m2, m3)`. */
 export function mergeNodeProblems(problems: readonly NodeMessage[]): readonly string[] {
-  return [...Map.groupBy(problems, withoutNode).values()].map(([first, ...others]) => {
-    const message = first?.message.replace(/\.$/, '') ?? ''
-    const otherNodes = others.filter(other => other.message !== first?.message).map(({ node }) => node)
-    return otherNodes.length === 0 ? message : `${message} (likewise ${formatShortList(otherNodes)})`
+  return [...Map.groupBy(problems, withoutNode).values()].map(([firstProblem, ...otherProblems]) => {
+    const sharedMessage = firstProblem?.message.replace(/\.$/, '') ?? ''
+    const otherNodes = otherProblems.filter(other => other.message !== firstProblem?.message).map(({ node }) => node)
+    return otherNodes.length === 0 ? sharedMessage : `${sharedMessage} (likewise ${formatShortList(otherNodes)})`
   })
 }
 

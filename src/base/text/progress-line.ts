@@ -12,21 +12,21 @@ export interface ProgressLine {
 export function createProgressLine(stream: NodeJS.WriteStream): ProgressLine {
   // Stay silent during a run, or the line would be drawn over the run's progress screen.
   if (!canRedrawTerminal(stream) || isPromptOrProgressShown()) return { show: () => undefined, close: () => undefined }
-  const clearLine = '\r\u001b[K'
-  let showWaiting: (() => void) | undefined
-  let endDiversion: (() => void) | undefined
+  const clearLineCode = '\r\u001b[K'
+  let restoreWaitIndicator: (() => void) | undefined
+  let endDebugDiversion: (() => void) | undefined
   let shownText = ''
   return {
     show(text) {
-      showWaiting ??= hideWaitIndicator()
-      endDiversion ??= divertDebugLines(line => stream.write(clearLine + line + shownText))
+      restoreWaitIndicator ??= hideWaitIndicator()
+      endDebugDiversion ??= divertDebugLines(debugLine => stream.write(clearLineCode + debugLine + shownText))
       shownText = toPrintableLine(text).slice(0, (stream.columns || 80) - 1)
-      stream.write(clearLine + shownText)
+      stream.write(clearLineCode + shownText)
     },
     close() {
-      stream.write(clearLine)
-      endDiversion?.()
-      showWaiting?.()
+      stream.write(clearLineCode)
+      endDebugDiversion?.()
+      restoreWaitIndicator?.()
     },
   }
 }

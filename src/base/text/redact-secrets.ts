@@ -79,17 +79,17 @@ const rules: readonly Rule[] = [
  */
 export function redactSecrets(input: string, knownSecrets: readonly string[]): RedactedText {
   const countByKind = new Map<string, number>()
-  const count = (what: string) => countByKind.set(what, (countByKind.get(what) ?? 0) + 1)
+  const countRedaction = (secretKind: string) => countByKind.set(secretKind, (countByKind.get(secretKind) ?? 0) + 1)
   let text = input
-  for (const secret of knownSecrets) {
-    const pieces = text.split(secret)
-    for (const _ of pieces.slice(1)) count('secret of the cluster file')
+  for (const knownSecret of knownSecrets) {
+    const pieces = text.split(knownSecret)
+    for (const _ of pieces.slice(1)) countRedaction('secret of the cluster file')
     text = pieces.join('***')
   }
   for (const { kind, pattern } of rules)
-    text = text.replace(pattern, (_: string, prefix: unknown, suffix: unknown) => {
-      count(kind)
-      return `${typeof prefix === 'string' ? prefix : ''}***${suffix === '@' ? suffix : ''}`
+    text = text.replace(pattern, (_: string, keptPrefix: unknown, suffix: unknown) => {
+      countRedaction(kind)
+      return `${typeof keptPrefix === 'string' ? keptPrefix : ''}***${suffix === '@' ? suffix : ''}`
     })
   return { text, countByKind }
 }

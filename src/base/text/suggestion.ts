@@ -25,8 +25,8 @@ export class CommandSuggestion {
   /** True if it begins with abandoning the run, which can't be resumed afterwards. */
   readonly abandonsRun: boolean
 
-  constructor(text: string, command: ShellCommand, abandonsRun = false) {
-    this.text = text
+  constructor(leadInText: string, command: ShellCommand, abandonsRun = false) {
+    this.text = leadInText
     this.command = command
     this.abandonsRun = abandonsRun
   }
@@ -56,21 +56,21 @@ const formatValue = (value: CommandValue): string => {
   if (typeof value !== 'object') return shellQuoteIfNeeded(String(value))
   return value
     .map(formatValue)
-    .filter(text => text !== '')
+    .filter(argumentText => argumentText !== '')
     .join(' ')
 }
 
 /** Splits a command at the spaces outside of quotes. It quotes nothing: for values, use `shell`. */
-export const splitCommand = (line: string): ShellCommand =>
-  new ShellCommand(line.match(/(?:'[^']*'|\\.|[^ ])+/gs) ?? [])
+export const splitCommand = (commandLine: string): ShellCommand =>
+  new ShellCommand(commandLine.match(/(?:'[^']*'|\\.|[^ ])+/gs) ?? [])
 
 /** Builds a command, and quotes its values: shell`dcosctl backup show ${name}`. */
 export const shell = (literals: readonly string[], ...values: readonly CommandValue[]): ShellCommand =>
   splitCommand(literals.map((literal, index) => literal + formatValue(values[index] ?? [])).join(''))
 
 /** Builds the flags that have a value: `{ store: 'offsite', into: undefined }` becomes `--store offsite`. */
-export const toFlags = (values: Readonly<Record<string, string | false | null | undefined>>): ShellCommand[] =>
-  Object.entries(values).flatMap(([name, value]) => (value ? shell`--${name} ${value}` : []))
+export const toFlags = (valueByFlag: Readonly<Record<string, string | false | null | undefined>>): ShellCommand[] =>
+  Object.entries(valueByFlag).flatMap(([flagName, value]) => (value ? shell`--${flagName} ${value}` : []))
 
 /**
  * Builds a suggestion: suggest`see why:  dcosctl backup show ${name}`. Two spaces in the template, never in a value,
@@ -78,17 +78,17 @@ export const toFlags = (values: Readonly<Record<string, string | false | null | 
  */
 export function suggest(literals: readonly string[], ...values: readonly CommandValue[]): CommandSuggestion {
   const splitIndex = literals.findIndex(literal => literal.includes('  '))
-  const [lastWords = '', ...commandStart] = literals[splitIndex]?.split('  ') ?? []
-  const words = literals.slice(0, splitIndex).map((literal, index) => `${literal}${values[index]}`)
-  const command = shell([commandStart.join(' '), ...literals.slice(splitIndex + 1)], ...values.slice(splitIndex))
-  return new CommandSuggestion(words.join('') + lastWords, command)
+  const [leadInEnd = '', ...commandStartParts] = literals[splitIndex]?.split('  ') ?? []
+  const leadInParts = literals.slice(0, splitIndex).map((literal, index) => `${literal}${values[index]}`)
+  const command = shell([commandStartParts.join(' '), ...literals.slice(splitIndex + 1)], ...values.slice(splitIndex))
+  return new CommandSuggestion(leadInParts.join('') + leadInEnd, command)
 }
 
 /** Reads a suggestion from a journal, a plan or a status file, which store it as one string. */
 export function parseStoredSuggestion(storedText: string): Suggestion {
-  const [, text, command] = /^(.*?[:?]) {2}(\S.*)$/.exec(storedText) ?? []
-  if (text === undefined || command === undefined) return storedText
-  const suggestion = new CommandSuggestion(text, splitCommand(command), text.startsWith(abandonPrefix))
+  const [, leadInText, commandLine] = /^(.*?[:?]) {2}(\S.*)$/.exec(storedText) ?? []
+  if (leadInText === undefined || commandLine === undefined) return storedText
+  const suggestion = new CommandSuggestion(leadInText, splitCommand(commandLine), leadInText.startsWith(abandonPrefix))
   return suggestion.toJSON() === storedText ? suggestion : storedText
 }
 
@@ -122,8 +122,8 @@ export const afterAbandoningRun = (suggestion: Suggestion): Suggestion =>
     ? abandonPrefix + suggestion
     : new CommandSuggestion(abandonPrefix + suggestion.text, suggestion.command, true)
 
-export const suggestAbandoningRun = (text: string): Suggestion =>
-  new CommandSuggestion(text, shell`dcosctl run abandon --reason '…'`, true)
+export const suggestAbandoningRun = (leadInText: string): Suggestion =>
+  new CommandSuggestion(leadInText, shell`dcosctl run abandon --reason '…'`, true)
 
 export const abandonsRun = (suggestion: Suggestion | undefined): boolean =>
   typeof suggestion === 'object' && suggestion.abandonsRun
@@ -188,13 +188,13 @@ function withConfig(args: readonly string[]): readonly string[] {
 /** The commands that read one store, which `--store` chooses. */
 export const commandsOnOneStore: readonly (readonly string[])[] = [
   ['restore'],
-  ...['list', 'show', 'verify', 'prune', 'remove', 'sign', 'diff'].map(name => ['backup', name]),
+  ...['list', 'show', 'verify', 'prune', 'remove', 'sign', 'diff'].map(subcommand => ['backup', subcommand]),
 ]
 
 function withStore(args: readonly string[], store: string | undefined): readonly string[] {
-  const name = commandsOnOneStore.find(words => words.every((word, index) => args[index] === word))
-  if (store === undefined || !name || args.includes('--store')) return args
-  return args.toSpliced(name.length, 0, ...shell`--store ${store}`.args)
+  const matchedCommand = commandsOnOneStore.find(words => words.every((word, index) => args[index] === word))
+  if (store === undefined || !matchedCommand || args.includes('--store')) return args
+  return args.toSpliced(matchedCommand.length, 0, ...shell`--store ${store}`.args)
 }
 
 /** Adds `--store`, so that advice about a copy can't act on the main store, where the same backup may be good. */

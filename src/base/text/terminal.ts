@@ -7,8 +7,8 @@ import { randomInt } from 'node:crypto'
  */
 const ownColourMarker = Array.from({ length: 4 }, () => randomInt(1000, 9999)).join(';')
 
-const coloured = (onCode: number, offCode: number) => (text: string, colours: boolean) =>
-  colours ? `\u001b[${onCode};${ownColourMarker}m${text}\u001b[${offCode};${ownColourMarker}m` : text
+const coloured = (onCode: number, offCode: number) => (text: string, hasColours: boolean) =>
+  hasColours ? `\u001b[${onCode};${ownColourMarker}m${text}\u001b[${offCode};${ownColourMarker}m` : text
 
 /** Functions that colour text. `escapeControlCharacters` lets only these colours through. */
 export const colourize = { bold: coloured(1, 22), green: coloured(32, 39), red: coloured(31, 39) } as const
@@ -18,10 +18,10 @@ const controlSequencePattern = /[\p{Cc}\p{Cf}\u2028\u2029](?:\[([\d;]*)m)?/gu
 
 /** Escapes control characters as in JSON. Line breaks and tabs stay. */
 export const escapeControlCharacters = (text: string): string =>
-  text.replaceAll(controlSequencePattern, (match: string, colour: string | undefined) => {
+  text.replaceAll(controlSequencePattern, (controlSequence: string, colour: string | undefined) => {
     if (colour?.endsWith(`;${ownColourMarker}`)) return `\u001b[${colour.slice(0, -ownColourMarker.length - 1)}m`
     const colourSuffix = colour === undefined ? '' : `[${colour}m`
-    const character = match.slice(0, match.length - colourSuffix.length)
+    const character = controlSequence.slice(0, controlSequence.length - colourSuffix.length)
     return `${character === '\n' || character === '\t' ? character : escapeCharacter(character)}${colourSuffix}`
   })
 
@@ -29,7 +29,7 @@ export const escapeControlCharacters = (text: string): string =>
 const escapeCharacter = (character: string): string =>
   character
     .split('')
-    .map(unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+    .map(codeUnit => `\\u${codeUnit.charCodeAt(0).toString(16).padStart(4, '0')}`)
     .join('')
 
 /** Returns true if the stream is a terminal that can erase and redraw lines. */

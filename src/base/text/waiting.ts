@@ -21,14 +21,14 @@ let hiders = 0
  */
 export function withWaitIndicator<T>(subject: string, target: string, work: Promise<T>): Promise<T> {
   if (!canRedrawTerminal(process.stderr)) return work
-  const wait = { subject, target }
-  waits.add(wait)
+  const waitEntry = { subject, target }
+  waits.add(waitEntry)
   if (!timer) {
     busySince = performance.now()
     timer = setInterval(draw, tickMs).unref()
   }
   return work.finally(() => {
-    waits.delete(wait)
+    waits.delete(waitEntry)
     if (waits.size === 0 && hiders === 0) showTransientLines([])
   })
 }
@@ -36,10 +36,10 @@ export function withWaitIndicator<T>(subject: string, target: string, work: Prom
 /** Hides the indicator while other code draws or prompts on the terminal. Returns a function that undoes this. */
 export function hideWaitIndicator(): () => void {
   if (hiders++ === 0) showTransientLines([])
-  let isOver = false
+  let isRestored = false
   return () => {
-    if (!isOver) hiders--
-    isOver = true
+    if (!isRestored) hiders--
+    isRestored = true
   }
 }
 
@@ -53,12 +53,12 @@ function draw(): void {
     clearInterval(timer)
     timer = undefined
   } else if (hiders === 0 && waitedMs >= showDelayMs) {
-    const places = [
+    const waitTargets = [
       ...new Set([...waits].filter(({ subject }) => subject === oldestWait.subject).map(({ target }) => target)),
     ]
-    const moreText = places.length > 3 ? ` and ${places.length - 3} more` : ''
+    const moreText = waitTargets.length > 3 ? ` and ${waitTargets.length - 3} more` : ''
     showTransientLines([
-      `Waiting for ${oldestWait.subject} ${places.slice(0, 3).join(', ')}${moreText} (${Math.round(waitedMs / 1000)} s)`,
+      `Waiting for ${oldestWait.subject} ${waitTargets.slice(0, 3).join(', ')}${moreText} (${Math.round(waitedMs / 1000)} s)`,
     ])
   }
 }

@@ -3,7 +3,7 @@ import { writeStderr } from './terminal.ts'
 
 const printed = new Set<string>()
 
-export function warnOnce(line: string): void {
-  if (!printed.has(line)) writeStderr(`${line}\n`)
-  printed.add(line)
+export function warnOnce(warning: string): void {
+  if (!printed.has(warning)) writeStderr(`${warning}\n`)
+  printed.add(warning)
 }

@@ -7,18 +7,18 @@ import { addOperatorFlags, prefixSuggestion, type Suggestion } from './suggestio
 export const defaultWrapColumns = 80
 
 /** Wraps text into lines, and indents all but the first. A word longer than the line stays whole. */
-export function wrapText(text: string, columns: number, indent = ''): readonly string[] {
+export function wrapText(text: string, maxColumns: number, indent = ''): readonly string[] {
   const lines: string[] = []
-  let line = ''
+  let currentLine = ''
   for (const word of withoutLineBreaks(text).split(/(?<=\S) /)) {
-    if (line !== '' && line.length + 1 + word.length > columns) {
-      lines.push(line)
-      line = indent + word
+    if (currentLine !== '' && currentLine.length + 1 + word.length > maxColumns) {
+      lines.push(currentLine)
+      currentLine = indent + word
     } else {
-      line = line === '' ? word : `${line} ${word}`
+      currentLine = currentLine === '' ? word : `${currentLine} ${word}`
     }
   }
-  return [...lines, line]
+  return [...lines, currentLine]
 }
 
 /** Wraps a long line. The command of a suggestion gets its own line, so that it can be copied. */
@@ -36,6 +36,6 @@ export const wrapReportLine = (line: Suggestion): readonly string[] =>
 /** Formats suggestions as the bullet list that follows `Try this:`. */
 export const formatBulletPoints = (
   suggestions: readonly Suggestion[],
-  columns = defaultWrapColumns,
+  maxColumns = defaultWrapColumns,
 ): readonly string[] =>
-  suggestions.flatMap(suggestion => wrapWithoutBreakingCommand(prefixSuggestion('  * ', suggestion), columns))
+  suggestions.flatMap(suggestion => wrapWithoutBreakingCommand(prefixSuggestion('  * ', suggestion), maxColumns))

@@ -14,42 +14,42 @@ const runLabel = 'run'
 /** Returns one line about the event, or undefined for events that only the live display shows. */
 export function describeRunEvent(
   event: TimestampedRunEvent,
-  titles: ReadonlyMap<PartId, PlanPartLabel>,
+  partLabels: ReadonlyMap<PartId, PlanPartLabel>,
 ): RunEventDescription | undefined {
-  const run = (text: string): RunEventDescription => ({ scope: runLabel, text })
-  const at = (part: PartId, formatText: (title: string) => string): RunEventDescription => {
-    const { title, stage, lane } = titles.get(part) ?? { title: part, stage: runLabel }
+  const describeForRun = (text: string): RunEventDescription => ({ scope: runLabel, text })
+  const at = (partId: PartId, formatText: (partTitle: string) => string): RunEventDescription => {
+    const { title, stage, lane } = partLabels.get(partId) ?? { title: partId, stage: runLabel }
     return { scope: lane?.node ?? stage, text: formatText(title) }
   }
-  const stripNode = (part: PartId, text: string): string => {
-    const node = titles.get(part)?.lane?.node
+  const stripNode = (partId: PartId, text: string): string => {
+    const node = partLabels.get(partId)?.lane?.node
     return node === undefined ? text : withoutNodePrefix(node, text)
   }
 
   switch (event.event) {
     case 'run-started':
-      return run(`${event.plan.title} (run ${event.run}, by ${event.by.user} on ${event.by.host})`)
+      return describeForRun(`${event.plan.title} (run ${event.run}, by ${event.by.user} on ${event.by.host})`)
     case 'run-resumed':
-      return run(`resumed by ${event.by.user} on ${event.by.host}`)
+      return describeForRun(`resumed by ${event.by.user} on ${event.by.host}`)
     case 'step-started':
-      return at(event.part, title => `> ${title}`)
+      return at(event.part, stepTitle => `> ${stepTitle}`)
     case 'step-named':
       return at(event.part, () => `    its name is ${event.name}`)
     case 'step-finished':
-      return at(event.part, title => `+ ${appendDetailsToTitle(title, stripNode(event.part, event.evidence))}`)
+      return at(event.part, stepTitle => `+ ${appendDetailsToTitle(stepTitle, stripNode(event.part, event.evidence))}`)
     case 'step-failed':
-      return at(event.part, title => `! ${title} failed: ${event.error}`)
+      return at(event.part, stepTitle => `! ${stepTitle} failed: ${event.error}`)
     case 'brought-back':
-      return at(event.part, title => `+ started again, ${title}: ${event.evidence}`)
+      return at(event.part, partTitle => `+ started again, ${partTitle}: ${event.evidence}`)
     case 'gate-unwell': {
       const { saw, wanted } = event.verdict
-      return at(event.part, title => `? ${title}: ${stripNode(event.part, saw)} (expected: ${wanted})`)
+      return at(event.part, gateTitle => `? ${gateTitle}: ${stripNode(event.part, saw)} (expected: ${wanted})`)
     }
     case 'gate-passed': {
       const { well, saw } = event.verdict
       if (!well)
         return at(event.part, title => `! ${title}: continued by your override, although ${stripNode(event.part, saw)}`)
-      return at(event.part, title => `+ ${appendDetailsToTitle(title, stripNode(event.part, saw))}`)
+      return at(event.part, gateTitle => `+ ${appendDetailsToTitle(gateTitle, stripNode(event.part, saw))}`)
     }
     case 'lane-started':
       return { scope: event.node, text: `= starting: ${event.because}` }
@@ -58,7 +58,7 @@ export function describeRunEvent(
     case 'lane-stopped':
       return { scope: event.node, text: `! failed: ${withoutNodePrefix(event.node, event.stop.reason)}` }
     case 'soaked':
-      return at(event.rolling, title => `= ${title}: the canaries are healthy`)
+      return at(event.rolling, rolloutTitle => `= ${rolloutTitle}: the canaries are healthy`)
     case 'node-dropped':
       return { scope: event.node, text: `= ${describeDroppedNode(event)}` }
     case 'held':
@@ -66,27 +66,27 @@ export function describeRunEvent(
     case 'released':
       return { scope: event.node, text: `= released by ${event.by}` }
     case 'overridden':
-      return at(event.part, title => `! ${title}: overridden by ${event.by}: ${event.reason}`)
+      return at(event.part, gateTitle => `! ${gateTitle}: overridden by ${event.by}: ${event.reason}`)
     case 'resolved':
-      return at(event.part, title => `! ${title}: ${event.as}, says ${event.by}: ${event.reason}`)
+      return at(event.part, stepTitle => `! ${stepTitle}: ${event.as}, says ${event.by}: ${event.reason}`)
     case 'run-paused':
-      return run(`! paused: ${event.stop.reason}`)
+      return describeForRun(`! paused: ${event.stop.reason}`)
     case 'run-failed':
-      return run(`! failed: ${event.stop.reason}`)
+      return describeForRun(`! failed: ${event.stop.reason}`)
     case 'run-finished':
-      return run(
+      return describeForRun(
         event.behind
           ? `! finished, but these have joined: ${event.behind.map(({ node, saw }) => `${node} ${saw}`).join('; ')}`
           : '+ finished',
       )
     case 'run-abandoned':
-      return run(`! abandoned by ${event.by}: ${event.reason}`)
+      return describeForRun(`! abandoned by ${event.by}: ${event.reason}`)
     case 'said':
       return at(event.part, () => `    ${stripNode(event.part, event.text)}`)
     case 'waiting':
       return at(event.part, () => `    ${event.text}`)
     case 'stopping':
-      return run(`! ${event.text}`)
+      return describeForRun(`! ${event.text}`)
     case 'gate-asked':
       return undefined
   }

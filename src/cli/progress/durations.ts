@@ -12,10 +12,10 @@ export function formatRoughDuration(seconds: number): string {
 }
 
 /** Formats how long a step has been running, or how long a gate has until it times out. */
-export function formatPartTimer(id: PartId, { startTimes, statuses }: ProgressTracker, now: number): string {
-  const startedAt = startTimes.get(id)
-  if (startedAt !== undefined) return ` (${formatRoughDuration((now - startedAt) / 1000)})`
-  const partStatus = statuses.get(id)
+export function formatPartTimer(partId: PartId, { startTimes, statuses }: ProgressTracker, nowMs: number): string {
+  const startMs = startTimes.get(partId)
+  if (startMs !== undefined) return ` (${formatRoughDuration((nowMs - startMs) / 1000)})`
+  const partStatus = statuses.get(partId)
   if (partStatus?.secondsLeft === undefined) return ''
-  return ` (gives up in ${formatRoughDuration(partStatus.secondsLeft - (now - partStatus.timeMs) / 1000)})`
+  return ` (gives up in ${formatRoughDuration(partStatus.secondsLeft - (nowMs - partStatus.timeMs) / 1000)})`
 }

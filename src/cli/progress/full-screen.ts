@@ -19,16 +19,16 @@ export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDis
   const write = createWriterIgnoringStreamErrors(stream)
   const restoreTerminal = () => write(leave)
   let shownLines: readonly string[] = []
-  let size = ''
-  const showWaiting = hideWaitIndicator()
-  const debugLines = bufferDebugLines()
+  let lastSizeKey = ''
+  const restoreWaitIndicator = hideWaitIndicator()
+  const debugBuffer = bufferDebugLines()
   write(enter)
   process.once('exit', restoreTerminal)
 
   return {
     draw(lines) {
-      const isResized = size !== `${stream.columns} ${stream.rows}`
-      size = `${stream.columns} ${stream.rows}`
+      const isResized = lastSizeKey !== `${stream.columns} ${stream.rows}`
+      lastSizeKey = `${stream.columns} ${stream.rows}`
       if (isResized) shownLines = []
       const nextLines = lines
         .slice(0, stream.rows)
@@ -42,8 +42,8 @@ export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDis
     close() {
       process.off('exit', restoreTerminal)
       restoreTerminal()
-      debugLines.release()
-      showWaiting()
+      debugBuffer.release()
+      restoreWaitIndicator()
     },
   }
 }

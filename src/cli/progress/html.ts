@@ -4,8 +4,8 @@ import { escapeControlCharacters } from '../../base/text/terminal.ts'
 /** Markup that is already escaped. Only the `html` template tag creates it. */
 class Html {
   readonly text: string
-  constructor(text: string) {
-    this.text = text
+  constructor(markup: string) {
+    this.text = markup
   }
 }
 
@@ -31,8 +31,8 @@ const toEscapedHtml = (value: Value): string => {
 /**
  * A template tag that escapes its values, also in quoted attributes. Never put a value in a tag name, a style or a URL.
  */
-export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): Html =>
-  new Html(parts.map((part, index) => part + toEscapedHtml(values[index] ?? '')).join(''))
+export const html = (literals: TemplateStringsArray, ...values: readonly Value[]): Html =>
+  new Html(literals.map((literal, index) => literal + toEscapedHtml(values[index] ?? '')).join(''))
 
 const style = `
 :root { color-scheme: light dark; --back: #fff; --card: #f5f6f8; --text: #1c2128; --dim: #5b6470; --line: #d5d9df;
@@ -89,9 +89,9 @@ ${body}
 
 /** Returns a table. On a narrow screen the cells are stacked, each beside its column name. */
 export const htmlTable = (head: readonly string[], rows: readonly (readonly (string | Html)[])[]): Html => html`<table>
-<thead><tr>${head.map(name => html`<th>${name}</th>`)}</tr></thead>
+<thead><tr>${head.map(heading => html`<th>${heading}</th>`)}</tr></thead>
 <tbody>
-${rows.map(cells => html`<tr>${cells.map((cell, column) => html`<td data-name="${head[column] ?? ''}"><span>${cell}</span></td>`)}</tr>`)}
+${rows.map(cells => html`<tr>${cells.map((cell, columnIndex) => html`<td data-name="${head[columnIndex] ?? ''}"><span>${cell}</span></td>`)}</tr>`)}
 </tbody>
 </table>`
 
@@ -101,5 +101,5 @@ export const htmlList = (items: readonly (string | Html)[]): Html =>
 /** Returns a definition list with one paragraph for each text of a name. */
 export const htmlDefinitionList = (facts: readonly (readonly [name: string, said: readonly string[]])[]): Html =>
   html`<dl>
-${facts.map(([name, paragraphs]) => html`<dt>${name}</dt><dd>${paragraphs.map(text => html`<p>${text}</p>`)}</dd>`)}
+${facts.map(([term, paragraphs]) => html`<dt>${term}</dt><dd>${paragraphs.map(text => html`<p>${text}</p>`)}</dd>`)}
 </dl>`

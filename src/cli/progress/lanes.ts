@@ -18,27 +18,27 @@ export function buildRollingProgressRow(
   tracker: ProgressTracker,
   { lines, now }: { readonly lines: number; readonly now: number },
 ): ScreenRow {
-  const state = getPartOrThrow(tracker.state.rollings, part.id)
+  const rollingState = getPartOrThrow(tracker.state.rollings, part.id)
   const timeLeft = isRunInProgress(tracker.state) ? tracker.timeLeft.formatTimeLeft(part, now) : undefined
-  const text = [
-    `${part.title}: ${formatLaneCounts(part, state, tracker)}${timeLeft === undefined ? '' : `, ${timeLeft}`}`,
+  const rowLines = [
+    `${part.title}: ${formatLaneCounts(part, rollingState, tracker)}${timeLeft === undefined ? '' : `, ${timeLeft}`}`,
   ]
-  if (mark === 'done' || mark === 'not-begun') return { mark, lines: text, rows: [] }
+  if (mark === 'done' || mark === 'not-begun') return { mark, lines: rowLines, rows: [] }
 
   const waitStatus = tracker.statuses.get(part.id)
   if (waitStatus && isRunInProgress(tracker.state))
-    text.push(`${waitStatus.text} (${formatRoughDuration((now - waitStatus.timeMs) / 1000)})`)
-  return { mark, lines: text, rows: laneRows(part, state, tracker, lines, now) }
+    rowLines.push(`${waitStatus.text} (${formatRoughDuration((now - waitStatus.timeMs) / 1000)})`)
+  return { mark, lines: rowLines, rows: laneRows(part, rollingState, tracker, lines, now) }
 }
 
 function formatLaneCounts(
   { lanes }: RollingPart,
-  state: RollingState,
+  rollingState: RollingState,
   { state: { held, status } }: ProgressTracker,
 ): string {
   const counts = { waiting: 0, 'under-way': 0, finished: 0, stopped: 0, dropped: 0 }
   let heldCount = 0
-  for (const [node, { is }] of state.lanes) {
+  for (const [node, { is }] of rollingState.lanes) {
     counts[is]++
     if (is === 'waiting' && held.has(node)) heldCount++
   }
@@ -58,7 +58,7 @@ function laneRows(
   state: RollingState,
   tracker: ProgressTracker,
   lines: number,
-  now: number,
+  nowMs: number,
 ): readonly ScreenRow[] {
   const stoppedLanes: Lane[] = []
   const underWay: Lane[] = []
@@ -70,11 +70,11 @@ function laneRows(
   const hasRoomForDetails = (stoppedLanes.length + underWay.length) * 3 <= lines
   const stoppedRows = Math.min(stoppedLanes.length, underWay.length === 0 ? lines : Math.max(1, Math.floor(lines / 2)))
   const width = nameWidth([...stoppedLanes, ...underWay])
-  const row = (lane: Lane): ScreenRow =>
-    laneRow(lane, getPartOrThrow(state.lanes, lane.node), rollingPart.id, tracker, now, { hasRoomForDetails, width })
+  const buildRow = (lane: Lane): ScreenRow =>
+    laneRow(lane, getPartOrThrow(state.lanes, lane.node), rollingPart.id, tracker, nowMs, { hasRoomForDetails, width })
   return [
-    ...limitRows(stoppedRows, stoppedLanes, row, count => `${count} more failed`, 'stopped'),
-    ...limitRows(lines - stoppedRows, underWay, row, count => `${count} more in progress`, 'under-way'),
+    ...limitRows(stoppedRows, stoppedLanes, buildRow, hiddenCount => `${hiddenCount} more failed`, 'stopped'),
+    ...limitRows(lines - stoppedRows, underWay, buildRow, count => `${count} more in progress`, 'under-way'),
   ]
 }
 
@@ -82,13 +82,13 @@ function laneRows(
 function limitRows(
   maxRows: number,
   lanes: readonly Lane[],
-  row: (lane: Lane) => ScreenRow,
-  formatMore: (amount: number) => string,
+  buildRow: (lane: Lane) => ScreenRow,
+  formatMore: (hiddenCount: number) => string,
   mark: StatusMark,
 ): readonly ScreenRow[] {
-  if (lanes.length <= maxRows) return lanes.map(row)
+  if (lanes.length <= maxRows) return lanes.map(buildRow)
   const shownLanes = lanes.slice(0, Math.max(0, maxRows - 1))
-  return [...shownLanes.map(row), { mark, lines: [formatMore(lanes.length - shownLanes.length)], rows: [] }]
+  return [...shownLanes.map(buildRow), { mark, lines: [formatMore(lanes.length - shownLanes.length)], rows: [] }]
 }
 
 interface LaneSpace {
@@ -103,55 +103,55 @@ function laneRow(
   lane: LaneState,
   rollingId: PartId,
   tracker: ProgressTracker,
-  now: number,
+  nowMs: number,
   { hasRoomForDetails, width }: LaneSpace,
 ): ScreenRow {
-  const name = node.padEnd(width)
+  const paddedNode = node.padEnd(width)
   if (lane.is === 'stopped') {
     // The error that is printed below the screen gives this node's reason.
     if (getPauseOrFailureReason(tracker.state)?.part === lane.stop.part)
-      return { mark: 'stopped', lines: [`${name}  has failed`], rows: [] }
-    const observation = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
+      return { mark: 'stopped', lines: [`${paddedNode}  has failed`], rows: [] }
+    const gateObservation = lane.stop.why === 'gate' ? tracker.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
     return {
       mark: 'stopped',
       lines: [
-        `${name}  ${withoutNodePrefix(node, observation?.startsWith(`${node} `) ? observation.slice(node.length + 1) : (observation ?? lane.stop.reason))}`,
+        `${paddedNode}  ${withoutNodePrefix(node, gateObservation?.startsWith(`${node} `) ? gateObservation.slice(node.length + 1) : (gateObservation ?? lane.stop.reason))}`,
       ],
       rows: [],
     }
   }
-  const reason = lane.is === 'under-way' ? lane.because : ''
+  const startReason = lane.is === 'under-way' ? lane.because : ''
   const mark = isRunInProgress(tracker.state) ? 'under-way' : 'stands'
   const currentPart = findCurrentPart(parts, tracker.partByNode.get(rollingId)?.get(node), tracker)
-  if (!currentPart) return { mark, lines: [`${name}  starting: ${reason}`], rows: [] }
+  if (!currentPart) return { mark, lines: [`${paddedNode}  starting: ${startReason}`], rows: [] }
 
   const title = tracker.titles.get(currentPart.id)?.title ?? currentPart.title
   if (mark === 'stands')
-    return { mark, lines: [`${name}  ${describeUnfinishedPart(currentPart.id, title, tracker.state)}`], rows: [] }
+    return { mark, lines: [`${paddedNode}  ${describeUnfinishedPart(currentPart.id, title, tracker.state)}`], rows: [] }
 
-  const timedTitle = `${name}  ${title}${formatPartTimer(currentPart.id, tracker, now)}`
+  const timedTitle = `${paddedNode}  ${title}${formatPartTimer(currentPart.id, tracker, nowMs)}`
   const partStatus = tracker.statuses.get(currentPart.id)
   const seen = partStatus ? withoutNodePrefix(node, partStatus.text) : undefined
   if (!hasRoomForDetails) return { mark, lines: [seen === undefined ? timedTitle : `${timedTitle}: ${seen}`], rows: [] }
-  return { mark, lines: [timedTitle, ...(seen === undefined ? [] : [seen]), `why now: ${reason}`], rows: [] }
+  return { mark, lines: [timedTitle, ...(seen === undefined ? [] : [seen]), `why now: ${startReason}`], rows: [] }
 }
 
 /** Returns the part named by the lane's latest event, or the next unfinished part if that one is done. */
 function findCurrentPart(
   parts: Lane['parts'],
-  lastPart: PartId | undefined,
+  lastPartId: PartId | undefined,
   tracker: ProgressTracker,
 ): { readonly id: PartId; readonly title: string } | undefined {
-  if (lastPart === undefined) return undefined
+  if (lastPartId === undefined) return undefined
   const allParts = parts.flatMap(flattenPart)
-  const lastIndex = allParts.findIndex(({ id }) => id === lastPart)
-  return allParts.slice(lastIndex).find(({ id }) => !isDone(id, tracker)) ?? allParts[lastIndex]
+  const lastPartIndex = allParts.findIndex(({ id }) => id === lastPartId)
+  return allParts.slice(lastPartIndex).find(({ id }) => !isDone(id, tracker)) ?? allParts[lastPartIndex]
 }
 
 const flattenPart = (part: LanePart) => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part])
 
-const isDone = (id: PartId, { state, statuses }: ProgressTracker): boolean =>
-  state.steps.get(id)?.is === 'finished' || (state.gates.get(id)?.is === 'passed' && !statuses.has(id))
+const isDone = (partId: PartId, { state, statuses }: ProgressTracker): boolean =>
+  state.steps.get(partId)?.is === 'finished' || (state.gates.get(partId)?.is === 'passed' && !statuses.has(partId))
 
 const nameWidth = (lanes: readonly { readonly node: NodeName }[]): number =>
   lanes.reduce((maxWidth, { node }) => Math.max(maxWidth, Math.min(node.length, 24)), 0)

@@ -16,38 +16,38 @@ import { getPartLabels, type PlanPartLabel } from './titles.ts'
 const maxColumnWidth = 16
 
 export function createLogRenderer(writeRaw: WriteText): RunRenderer {
-  const write = (text: string) => writeRaw(escapeControlCharacters(text))
-  let titles: ReadonlyMap<PartId, PlanPartLabel> = new Map()
-  let rollings: ReadonlyMap<PartId, RollingPart> = new Map()
+  const writeEscaped = (text: string) => writeRaw(escapeControlCharacters(text))
+  let partLabels: ReadonlyMap<PartId, PlanPartLabel> = new Map()
+  let rollingPartById: ReadonlyMap<PartId, RollingPart> = new Map()
   const estimator = createTimeLeftEstimator()
-  let column = 0
-  let day: string | undefined
+  let scopeWidth = 0
+  let lastPrintedDay: string | undefined
 
   const trackEvent = (event: TimestampedRunEvent): void => {
     estimator.handleEvent(event)
     if (event.event !== 'run-started') return
-    titles = getPartLabels(event.plan)
-    const parts = event.plan.stages.flatMap(stage => stage.parts)
-    rollings = new Map(parts.flatMap(part => (part.kind === 'rolling' ? [[part.id, part]] : [])))
-    const names = [...titles.values()].map(({ lane, stage }) => (lane?.node ?? stage).length)
-    column = names.reduce((maxWidth, name) => Math.max(maxWidth, Math.min(name, maxColumnWidth)), column)
+    partLabels = getPartLabels(event.plan)
+    const planParts = event.plan.stages.flatMap(stage => stage.parts)
+    rollingPartById = new Map(planParts.flatMap(part => (part.kind === 'rolling' ? [[part.id, part]] : [])))
+    const nameLengths = [...partLabels.values()].map(({ lane, stage }) => (lane?.node ?? stage).length)
+    scopeWidth = nameLengths.reduce((maxWidth, name) => Math.max(maxWidth, Math.min(name, maxColumnWidth)), scopeWidth)
   }
 
   return {
-    replay: events => events.forEach(trackEvent),
+    replay: pastEvents => pastEvents.forEach(trackEvent),
     emit(event) {
       trackEvent(event)
-      const description = describeRunEvent(event, titles)
+      const description = describeRunEvent(event, partLabels)
       if (!description) return
       const eventDay = event.at.slice(0, 10)
-      if (eventDay !== day) write(`${eventDay}, times are UTC\n`)
-      day = eventDay
-      const rolling = event.event === 'lane-finished' ? rollings.get(event.rolling) : undefined
+      if (eventDay !== lastPrintedDay) writeEscaped(`${eventDay}, times are UTC\n`)
+      lastPrintedDay = eventDay
+      const rolling = event.event === 'lane-finished' ? rollingPartById.get(event.rolling) : undefined
       const progress = rolling ? ` (${rolling.title}: ${estimator.formatProgress(rolling, Date.parse(event.at))})` : ''
-      const text = description.text.startsWith(' ')
+      const eventText = description.text.startsWith(' ')
         ? `    ${toPrintableLine(description.text)}`
         : toPrintableLine(description.text) + progress
-      write(`${event.at.slice(11, 19)} ${description.scope.padEnd(column)} ${text}\n`)
+      writeEscaped(`${event.at.slice(11, 19)} ${description.scope.padEnd(scopeWidth)} ${eventText}\n`)
     },
     close: async () => undefined,
   }

@@ -23,7 +23,7 @@ interface Wait {
 interface LongWaitWatcher {
   handleEvent(event: TimestampedRunEvent, tracker: ProgressTracker): void
   /** Returns the lines that are due. Nodes that wait for the same share one. */
-  takeNotices(now: number): readonly string[]
+  takeNotices(nowMs: number): readonly string[]
 }
 
 export function createLongWaitWatcher(): LongWaitWatcher {
@@ -36,23 +36,23 @@ export function createLongWaitWatcher(): LongWaitWatcher {
       if ('node' in event) waits.delete(event.node)
       if (!('part' in event)) return
       const { part } = event
-      const label = titles.get(part)
-      const node = label?.lane?.node
+      const partLabel = titles.get(part)
+      const node = partLabel?.lane?.node
       const currentWait = waits.get(node)?.part === part ? waits.get(node) : undefined
       const startedAt = Date.parse(event.at)
-      const waitFor = (text: string, detail?: string): void => {
+      const recordWait = (text: string, detail?: string): void => {
         if (currentWait?.text === text) currentWait.detail = detail
         else waits.set(node, { part, node, text, detail, startedAt, noticeAt: startedAt + firstNoticeMs })
       }
       switch (event.event) {
         case 'step-started':
-          return waitFor(`still at "${label?.title}"`)
+          return recordWait(`still at "${partLabel?.title}"`)
         case 'said':
-          return currentWait && waitFor(currentWait.text, event.text)
+          return currentWait && recordWait(currentWait.text, event.text)
         case 'gate-unwell':
-          return waitFor(`waiting for "${label?.title}"`, describeFinding(event.verdict))
+          return recordWait(`waiting for "${partLabel?.title}"`, describeFinding(event.verdict))
         case 'waiting':
-          return waitFor('waiting before the next node', event.text)
+          return recordWait('waiting before the next node', event.text)
         case 'gate-passed':
         case 'step-finished':
         case 'step-failed':
@@ -63,12 +63,12 @@ export function createLongWaitWatcher(): LongWaitWatcher {
     takeNotices(now) {
       // While nodes are at work, it is normal that the next one waits.
       const dueWaits = [...waits.values()].filter(({ node, noticeAt }) => noticeAt <= now && (node || waits.size === 1))
-      for (const wait of dueWaits) wait.noticeAt = now + nextNoticeMs
-      return [...Map.groupBy(dueWaits, ({ text }) => text)].map(([text, group]) => {
-        const nodes = formatShortList(group.flatMap(({ node }) => node ?? []))
-        const elapsedText = formatRoughDuration((now - (group[0]?.startedAt ?? now)) / 1000)
-        const detail = group.length === 1 ? group[0]?.detail : undefined
-        return `. ${nodes && `${nodes}: `}${text} (${elapsedText} so far)${detail ? `: ${detail}` : ''}`
+      for (const dueWait of dueWaits) dueWait.noticeAt = now + nextNoticeMs
+      return [...Map.groupBy(dueWaits, ({ text }) => text)].map(([waitText, sameWaits]) => {
+        const nodesText = formatShortList(sameWaits.flatMap(({ node }) => node ?? []))
+        const elapsedText = formatRoughDuration((now - (sameWaits[0]?.startedAt ?? now)) / 1000)
+        const detail = sameWaits.length === 1 ? sameWaits[0]?.detail : undefined
+        return `. ${nodesText && `${nodesText}: `}${waitText} (${elapsedText} so far)${detail ? `: ${detail}` : ''}`
       })
     },
   }

@@ -5,18 +5,18 @@ import { listRollingParts } from '../../plan/estimate.ts'
 /** Returns one sentence for the masters and one for the agents: `Masters: 1 of 3 done; m3 failed; m2 not started.` */
 export const describeNodeProgress = ({ plan, rollings }: RunState): readonly string[] =>
   listRollingParts(plan).flatMap(({ id, title }) => {
-    const lanes = [...(rollings.get(id)?.lanes ?? [])]
-    const listLanes = (status: string) => lanes.flatMap(([node, lane]) => (lane.is === status ? [node] : []))
+    const laneEntries = [...(rollings.get(id)?.lanes ?? [])]
+    const listNodes = (status: string) => laneEntries.flatMap(([node, lane]) => (lane.is === status ? [node] : []))
     const statusTexts = Object.entries({
       stopped: 'failed',
       'under-way': 'in progress',
       waiting: 'not started',
       dropped: 'gone',
-    }).flatMap(([status, word]) => {
-      const nodes = listLanes(status)
-      return nodes.length === 0 ? [] : [`; ${nodes.length > 2 ? nodes.length : nodes.join(' and ')} ${word}`]
+    }).flatMap(([laneStatus, statusLabel]) => {
+      const nodes = listNodes(laneStatus)
+      return nodes.length === 0 ? [] : [`; ${nodes.length > 2 ? nodes.length : nodes.join(' and ')} ${statusLabel}`]
     })
-    return lanes.length === 0
+    return laneEntries.length === 0
       ? []
-      : [`${title}: ${listLanes('finished').length} of ${lanes.length} done${statusTexts.join('')}.`]
+      : [`${title}: ${listNodes('finished').length} of ${laneEntries.length} done${statusTexts.join('')}.`]
   })

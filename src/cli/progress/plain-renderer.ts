@@ -18,7 +18,7 @@ const lookForLongWaitsMs = 5000
 
 export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_INFINITY): RunRenderer {
   let tracker: ProgressTracker | undefined
-  let outline: ReturnType<typeof createOutline> | undefined
+  let getOutlineLines: ReturnType<typeof createOutline> | undefined
   const waits = createLongWaitWatcher()
 
   const printLine = (text: string, indent = ''): void =>
@@ -34,18 +34,18 @@ export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_
   timer.unref()
 
   return {
-    replay: events => events.forEach(trackEvent),
+    replay: pastEvents => pastEvents.forEach(trackEvent),
     emit(event) {
-      const shownWarnings = tracker?.warnings.length
+      const shownWarningCount = tracker?.warnings.length
       trackEvent(event)
       if (!tracker) return
-      if (!outline) {
+      if (!getOutlineLines) {
         printLine(tracker.state.plan.title)
         printLine(`Run ${tracker.state.run}. Times are UTC, from ${event.at.slice(0, 10)} on.`)
-        outline = createOutline(tracker, Date.parse(event.at))
+        getOutlineLines = createOutline(tracker, Date.parse(event.at))
       }
       waits.handleEvent(event, tracker)
-      printAt(event.at, [...tracker.warnings.slice(shownWarnings), ...outline(event)])
+      printAt(event.at, [...tracker.warnings.slice(shownWarningCount), ...getOutlineLines(event)])
     },
     close: async () => clearInterval(timer),
   }
@@ -55,18 +55,18 @@ export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_
 function createOutline(tracker: ProgressTracker, startedAt: number): (event: TimestampedRunEvent) => readonly string[] {
   const { state, titles, timeLeft } = tracker
   const { stages } = state.plan
-  const isOver = ({ parts }: Stage): boolean => parts.every(part => isPartOver(part, tracker))
-  const openStages = new Set(stages.filter(stage => !isOver(stage)))
-  const findRolling = (part: PartId) => listRollingParts(state.plan).find(({ id }) => id === part)
+  const isStageOver = ({ parts }: Stage): boolean => parts.every(part => isPartOver(part, tracker))
+  const openStages = new Set(stages.filter(stage => !isStageOver(stage)))
+  const findRolling = (partId: PartId) => listRollingParts(state.plan).find(({ id }) => id === partId)
   const nodeStarts = new Map<NodeName, number>()
-  let stageStart = startedAt
-  let failedNodes = 0
+  let stageStartMs = startedAt
+  let failedCount = 0
 
-  function describeEndedStages(now: number): readonly string[] {
-    return [...openStages].filter(isOver).map(stage => {
-      const durationText = formatRoughDuration((now - stageStart) / 1000)
+  function describeEndedStages(nowMs: number): readonly string[] {
+    return [...openStages].filter(isStageOver).map(stage => {
+      const durationText = formatRoughDuration((nowMs - stageStartMs) / 1000)
       openStages.delete(stage)
-      stageStart = now
+      stageStartMs = nowMs
       return getStageStatusMarks([stage], tracker)[0] === 'done'
         ? `+ ${stage.title} (${durationText})`
         : `! ${stage.title}: a step has failed, and the run goes on (${durationText})`
@@ -74,38 +74,38 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
   }
 
   return event => {
-    const now = Date.parse(event.at)
-    const since = (start = startedAt): string => formatRoughDuration((now - start) / 1000)
+    const eventMs = Date.parse(event.at)
+    const since = (startMs = startedAt): string => formatRoughDuration((eventMs - startMs) / 1000)
     const node = 'part' in event ? titles.get(event.part)?.lane?.node : undefined
     switch (event.event) {
       case 'lane-started':
-        nodeStarts.set(event.node, now)
+        nodeStarts.set(event.node, eventMs)
         return []
       case 'lane-finished': {
         const rollingPart = findRolling(event.rolling)
         // Nodes that go all at once share the line of their stage.
-        if (!rollingPart || rollingPart.order === 'any') return describeEndedStages(now)
-        const progress = `${rollingPart.title}: ${timeLeft.formatProgress(rollingPart, now)}`
-        return [`+ ${event.node} (${since(nodeStarts.get(event.node))}). ${progress}`, ...describeEndedStages(now)]
+        if (!rollingPart || rollingPart.order === 'any') return describeEndedStages(eventMs)
+        const progress = `${rollingPart.title}: ${timeLeft.formatProgress(rollingPart, eventMs)}`
+        return [`+ ${event.node} (${since(nodeStarts.get(event.node))}). ${progress}`, ...describeEndedStages(eventMs)]
       }
       case 'lane-stopped': {
         // If the run stops because of it, its error gives the reason.
-        const endsRun = ++failedNodes === 1 && findRolling(event.rolling)?.budget.failures === 0 && !tracker.stopMessage
+        const endsRun = ++failedCount === 1 && findRolling(event.rolling)?.budget.failures === 0 && !tracker.stopMessage
         if (!endsRun) return [formatWarning(event.stop.reason, event.node)]
         return [`! ${event.node} has failed at "${titles.get(event.stop.part)?.title}"`]
       }
       case 'node-dropped':
-        return [`! ${event.node} ${describeDroppedNode(event)}`, ...describeEndedStages(now)]
+        return [`! ${event.node} ${describeDroppedNode(event)}`, ...describeEndedStages(eventMs)]
       case 'gate-passed':
       case 'step-finished':
       case 'step-failed':
-        return node === undefined ? describeEndedStages(now) : []
+        return node === undefined ? describeEndedStages(eventMs) : []
       case 'brought-back':
-        return describeEndedStages(now)
+        return describeEndedStages(eventMs)
       case 'stopping':
         return [formatWarning(event.text)]
       case 'run-finished':
-        return [...describeEndedStages(now), `It took ${since(tracker.begunAt)}`]
+        return [...describeEndedStages(eventMs), `It took ${since(tracker.begunAt)}`]
       case 'run-paused':
         return [`Paused ${since(tracker.begunAt)} after the start`]
       case 'run-failed':

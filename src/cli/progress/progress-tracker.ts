@@ -47,22 +47,22 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
   estimator.handleEvent(first)
   const warnings: string[] = []
   const stageMs = new Map<string, number>()
-  let lastEventAt = Date.parse(first.at)
+  let lastEventMs = Date.parse(first.at)
   let stoppingText: string | undefined
 
-  const noteCurrentPart = (part: PartId): void => {
-    const lane = titles.get(part)?.lane
-    if (lane) partByNode.get(lane.rolling)?.set(lane.node, part)
+  const noteCurrentPart = (partId: PartId): void => {
+    const lane = titles.get(partId)?.lane
+    if (lane) partByNode.get(lane.rolling)?.set(lane.node, partId)
   }
   const noteWarning = (event: TimestampedRunEvent): void => {
     const text = findWarning(event)
-    const line = text && formatWarning(text, 'part' in event ? titles.get(event.part)?.lane?.node : undefined)
-    if (line && !warnings.includes(line)) warnings.push(line)
+    const warningLine = text && formatWarning(text, 'part' in event ? titles.get(event.part)?.lane?.node : undefined)
+    if (warningLine && !warnings.includes(warningLine)) warnings.push(warningLine)
   }
-  const endPart = (part: PartId): void => {
-    noteCurrentPart(part)
-    startTimes.delete(part)
-    statuses.delete(part)
+  const endPart = (partId: PartId): void => {
+    noteCurrentPart(partId)
+    startTimes.delete(partId)
+    statuses.delete(partId)
   }
 
   return {
@@ -79,27 +79,27 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
       return stoppingText
     },
     handleEvent(event) {
-      const now = Date.parse(event.at)
+      const eventMs = Date.parse(event.at)
       estimator.handleEvent(event)
       noteWarning(event)
-      const stage = titles.get('part' in event ? event.part : 'rolling' in event ? event.rolling : '')?.stage
+      const stageId = titles.get('part' in event ? event.part : 'rolling' in event ? event.rolling : '')?.stage
       // An operator's decision comes after a pause.
-      if (stage && !('by' in event)) stageMs.set(stage, (stageMs.get(stage) ?? 0) + now - lastEventAt)
-      lastEventAt = now
+      if (stageId && !('by' in event)) stageMs.set(stageId, (stageMs.get(stageId) ?? 0) + eventMs - lastEventMs)
+      lastEventMs = eventMs
       switch (event.event) {
         case 'said':
           noteCurrentPart(event.part)
-          statuses.set(event.part, { text: event.text, timeMs: now })
+          statuses.set(event.part, { text: event.text, timeMs: eventMs })
           return
         case 'gate-asked': {
           noteCurrentPart(event.part)
           const { well, saw } = event.verdict
           const text = well ? `healthy so far: ${saw}` : `waiting: ${describeFinding(event.verdict)}`
-          statuses.set(event.part, { text, timeMs: now, secondsLeft: event.secondsLeft })
+          statuses.set(event.part, { text, timeMs: eventMs, secondsLeft: event.secondsLeft })
           return
         }
         case 'waiting':
-          statuses.set(event.part, { text: event.text, timeMs: now })
+          statuses.set(event.part, { text: event.text, timeMs: eventMs })
           return
         case 'stopping':
           stoppingText = event.text
@@ -111,7 +111,7 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           break
         case 'step-started':
           noteCurrentPart(event.part)
-          startTimes.set(event.part, now)
+          startTimes.set(event.part, eventMs)
           break
         case 'step-finished':
         case 'step-failed':

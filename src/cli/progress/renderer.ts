@@ -5,7 +5,7 @@ import type { TimestampedRunEvent } from '../../engine/events.ts'
 export interface RunRenderer {
   emit(event: TimestampedRunEvent): void
   /** Called once, before `emit`, with the events from before this process took over the run. */
-  replay(events: readonly TimestampedRunEvent[]): void
+  replay(pastEvents: readonly TimestampedRunEvent[]): void
   /** Releases the terminal. Nothing is shown afterwards. */
   close(): Promise<void>
 }

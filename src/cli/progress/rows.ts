@@ -36,34 +36,34 @@ export function buildProgressScreenContent(
   now: number,
 ): ProgressScreenContent {
   const { state, begunAt } = tracker
-  const marks = getStageStatusMarks(state.plan.stages, tracker)
+  const stageMarks = getStageStatusMarks(state.plan.stages, tracker)
   const elapsedText = formatRoughDuration((now - begunAt) / 1000)
   const head = [state.plan.title, `run ${state.run}, started ${elapsedText} ago`]
   // The last frame has no limit, and so has room for all warnings.
   const warnings = Number.isFinite(height) ? tracker.warnings.slice(-maxLiveWarnings) : tracker.warnings
   const foot = [
-    ...warnings.map(line => (Number.isFinite(height) ? cutToOneLine(line) : line)),
+    ...warnings.map(warning => (Number.isFinite(height) ? cutToOneLine(warning) : warning)),
     ...buildFooter(tracker, elapsedText),
   ]
 
-  const shownParts = state.plan.stages.map(({ parts }, index) => {
-    const mark = marks[index] ?? 'not-begun'
-    if (mark === 'done' || mark === 'not-begun') return []
+  const shownParts = state.plan.stages.map(({ parts }, stageIndex) => {
+    const stageMark = stageMarks[stageIndex] ?? 'not-begun'
+    if (stageMark === 'done' || stageMark === 'not-begun') return []
     // Below a stopped run, the error needs the room. It says which step or check it was, and why.
     return getPauseOrFailureReason(state) ? parts.filter(part => addsToError(part, tracker)) : parts
   })
-  const details = 3 // Lines reserved for the running part's state, the reason why the next node waits, and a two-line footer.
-  const otherLineCount = head.length + foot.length + marks.length + shownParts.flat().length + details
-  const lines = Math.min(maxLaneLines, Math.max(2, height - otherLineCount - 1))
+  const reservedLineCount = 3 // Lines reserved for the running part's state, the reason why the next node waits, and a two-line footer.
+  const otherLineCount = head.length + foot.length + stageMarks.length + shownParts.flat().length + reservedLineCount
+  const laneLineLimit = Math.min(maxLaneLines, Math.max(2, height - otherLineCount - 1))
 
-  const rows = state.plan.stages.map(({ id, title }, index): ScreenRow => {
-    const mark = marks[index] ?? 'not-begun'
-    const parts = shownParts[index] ?? []
+  const rows = state.plan.stages.map(({ id, title }, stageIndex): ScreenRow => {
+    const mark = stageMarks[stageIndex] ?? 'not-begun'
+    const stageParts = shownParts[stageIndex] ?? []
     const isCurrent = mark === 'under-way'
     return {
       mark,
       lines: [mark === 'done' ? `${title} (${formatRoughDuration((tracker.stageMs.get(id) ?? 0) / 1000)})` : title],
-      rows: partRows(parts, tracker, { isCurrent, lines, now }),
+      rows: partRows(stageParts, tracker, { isCurrent, lines: laneLineLimit, now }),
     }
   })
   if (isRunInProgress(state)) return { head, rows, foot }
@@ -74,11 +74,11 @@ export function buildProgressScreenContent(
 
 /** True for a part that may still be running, and for one with an unfinished node that the error is not about. */
 function addsToError(part: PlanPart, tracker: ProgressTracker): boolean {
-  const lanes = [...(tracker.state.rollings.get(part.id)?.lanes.values() ?? [])]
-  const unfinishedLanes = lanes.filter(({ is }) => is === 'stopped' || is === 'under-way')
-  const errorPart = getPauseOrFailureReason(tracker.state)?.part
+  const laneStates = [...(tracker.state.rollings.get(part.id)?.lanes.values() ?? [])]
+  const unfinishedLanes = laneStates.filter(({ is }) => is === 'stopped' || is === 'under-way')
+  const errorPartId = getPauseOrFailureReason(tracker.state)?.part
   return (
-    unfinishedLanes.some(lane => lane.is !== 'stopped' || lane.stop.part !== errorPart) ||
+    unfinishedLanes.some(lane => lane.is !== 'stopped' || lane.stop.part !== errorPartId) ||
     getPartStatusMarks([part], tracker, false)[0] === 'stands'
   )
 }
@@ -118,35 +118,35 @@ function duringRow(
   return { mark, lines: [title], rows: partRows(shownParts, tracker, { ...layout, isCurrent: mark === 'under-way' }) }
 }
 
-function stepLines(part: Step, mark: StatusMark, tracker: ProgressTracker, now: number): readonly string[] {
-  const { id, title } = part
-  const step = getPartOrThrow(tracker.state.steps, id)
-  if (step.is === 'finished') return [appendDetailsToTitle(title, step.evidence)]
-  if (mark === 'stopped' && step.is === 'failed') return [`${title} failed`, step.error]
-  if (mark === 'stopped' && step.is === 'in-doubt') return [title, step.reason]
-  return linesUnderWay(part, mark, tracker, now)
+function stepLines(stepPart: Step, mark: StatusMark, tracker: ProgressTracker, nowMs: number): readonly string[] {
+  const { id, title } = stepPart
+  const stepState = getPartOrThrow(tracker.state.steps, id)
+  if (stepState.is === 'finished') return [appendDetailsToTitle(title, stepState.evidence)]
+  if (mark === 'stopped' && stepState.is === 'failed') return [`${title} failed`, stepState.error]
+  if (mark === 'stopped' && stepState.is === 'in-doubt') return [title, stepState.reason]
+  return linesUnderWay(stepPart, mark, tracker, nowMs)
 }
 
-function gateLines(part: Gate, mark: StatusMark, tracker: ProgressTracker, now: number): readonly string[] {
-  const { id, title } = part
-  const gate = getPartOrThrow(tracker.state.gates, id)
-  if (mark === 'done' && gate.verdict) return [appendDetailsToTitle(title, gate.verdict.saw)]
-  return linesUnderWay(part, mark, tracker, now)
+function gateLines(gatePart: Gate, mark: StatusMark, tracker: ProgressTracker, nowMs: number): readonly string[] {
+  const { id, title } = gatePart
+  const gateState = getPartOrThrow(tracker.state.gates, id)
+  if (mark === 'done' && gateState.verdict) return [appendDetailsToTitle(title, gateState.verdict.saw)]
+  return linesUnderWay(gatePart, mark, tracker, nowMs)
 }
 
 function linesUnderWay(
   { id, title }: Step | Gate,
   mark: StatusMark,
   tracker: ProgressTracker,
-  now: number,
+  nowMs: number,
 ): readonly string[] {
   if (mark === 'stands') return [describeUnfinishedPart(id, title, tracker.state)]
   if (mark !== 'under-way') return [title]
-  return [`${title}${formatPartTimer(id, tracker, now)}`, ...getStatusLines(id, tracker)]
+  return [`${title}${formatPartTimer(id, tracker, nowMs)}`, ...getStatusLines(id, tracker)]
 }
 
-const getStatusLines = (id: PartId, { statuses }: ProgressTracker): readonly string[] => {
-  const partStatus = statuses.get(id)
+const getStatusLines = (partId: PartId, { statuses }: ProgressTracker): readonly string[] => {
+  const partStatus = statuses.get(partId)
   return partStatus ? [partStatus.text] : []
 }
 

@@ -43,42 +43,42 @@ export interface RunTimeline {
 }
 
 export function buildRunTimeline(startEvent: Started, events: readonly JournaledEvent[]): RunTimeline {
-  const titles = getPartLabels(startEvent.plan)
-  const stages = new Map(startEvent.plan.stages.map(({ id, title }) => [id, title]))
+  const partLabels = getPartLabels(startEvent.plan)
+  const stageTitleById = new Map(startEvent.plan.stages.map(({ id, title }) => [id, title]))
   const tracks = new Map<string, Span[]>()
   const pauses: RunPause[] = []
   const checks: SlowCheck[] = []
-  const steps = new Map<PartId, number>()
-  const gates = new Map<PartId, { readonly startMs: number; readonly saw: string }>()
+  const startMsByStep = new Map<PartId, number>()
+  const openGates = new Map<PartId, { readonly startMs: number; readonly saw: string }>()
   let passedAtOnce = 0
   let lastStop: { readonly stop: RunStopReason; readonly timeMs: number } | undefined
-  let lastEventAt = Date.parse(startEvent.at)
+  let lastEventMs = Date.parse(startEvent.at)
 
-  const getLabel = (part: PartId) => {
-    const { title, stage, lane } = titles.get(part) ?? { title: part, stage: '' }
-    return { title, where: lane?.node ?? stages.get(stage) ?? stage }
+  const getLabel = (partId: PartId) => {
+    const { title, stage, lane } = partLabels.get(partId) ?? { title: partId, stage: '' }
+    return { title, where: lane?.node ?? stageTitleById.get(stage) ?? stage }
   }
-  const add = (part: PartId, kind: Span['kind'], from: number, to: number) => {
-    const { title, where } = getLabel(part)
+  const addSpan = (partId: PartId, kind: Span['kind'], from: number, to: number) => {
+    const { title, where } = getLabel(partId)
     tracks.set(where, [...(tracks.get(where) ?? []), { kind, title, from, to }])
   }
-  const endStep = (part: PartId, outcome: Span['kind'], endedAt: number) => {
-    const startedAt = steps.get(part)
-    if (startedAt !== undefined) add(part, outcome, startedAt, endedAt)
-    steps.delete(part)
+  const endStep = (partId: PartId, spanKind: Span['kind'], stepEndMs: number) => {
+    const stepStartMs = startMsByStep.get(partId)
+    if (stepStartMs !== undefined) addSpan(partId, spanKind, stepStartMs, stepEndMs)
+    startMsByStep.delete(partId)
   }
-  const endGate = (part: PartId, outcome: SlowCheck['outcome'], endedAt: number, observation?: string) => {
-    const openGate = gates.get(part)
-    if (openGate) add(part, outcome === 'passed' ? 'waiting' : 'failed', openGate.startMs, endedAt)
-    const tookSeconds = (endedAt - (openGate?.startMs ?? endedAt)) / 1000
-    checks.push({ ...getLabel(part), saw: observation ?? openGate?.saw ?? '', tookSeconds, outcome })
-    gates.delete(part)
+  const endGate = (partId: PartId, outcome: SlowCheck['outcome'], gateEndMs: number, observation?: string) => {
+    const openGate = openGates.get(partId)
+    if (openGate) addSpan(partId, outcome === 'passed' ? 'waiting' : 'failed', openGate.startMs, gateEndMs)
+    const tookSeconds = (gateEndMs - (openGate?.startMs ?? gateEndMs)) / 1000
+    checks.push({ ...getLabel(partId), saw: observation ?? openGate?.saw ?? '', tookSeconds, outcome })
+    openGates.delete(partId)
   }
-  const endGates = (endedAt: number) => {
-    for (const part of [...gates.keys()]) endGate(part, 'not passed', endedAt)
+  const endOpenGates = (gateEndMs: number) => {
+    for (const partId of [...openGates.keys()]) endGate(partId, 'not passed', gateEndMs)
   }
-  const endPause = (endedAt: number, endedBy: string | undefined) => {
-    pauses.push({ from: lastStop?.timeMs ?? lastEventAt, to: endedAt, stop: lastStop?.stop, endedBy })
+  const endPause = (pauseEndMs: number, endedBy: string | undefined) => {
+    pauses.push({ from: lastStop?.timeMs ?? lastEventMs, to: pauseEndMs, stop: lastStop?.stop, endedBy })
     lastStop = undefined
   }
 
@@ -86,7 +86,7 @@ export function buildRunTimeline(startEvent: Started, events: readonly Journaled
     const timeMs = Date.parse(event.at)
     switch (event.event) {
       case 'step-started':
-        steps.set(event.part, timeMs)
+        startMsByStep.set(event.part, timeMs)
         break
       case 'step-finished':
       case 'resolved':
@@ -96,48 +96,48 @@ export function buildRunTimeline(startEvent: Started, events: readonly Journaled
         endStep(event.part, 'failed', timeMs)
         break
       case 'gate-unwell':
-        gates.set(event.part, { startMs: gates.get(event.part)?.startMs ?? timeMs, saw: event.verdict.saw })
+        openGates.set(event.part, { startMs: openGates.get(event.part)?.startMs ?? timeMs, saw: event.verdict.saw })
         break
       case 'gate-passed':
         if (!event.verdict.well) endGate(event.part, 'overridden', timeMs, event.verdict.saw)
-        else if (gates.has(event.part)) endGate(event.part, 'passed', timeMs, event.verdict.saw)
+        else if (openGates.has(event.part)) endGate(event.part, 'passed', timeMs, event.verdict.saw)
         else passedAtOnce++
         break
       case 'lane-finished': {
         // Even checks that pass at once must stay healthy for a while, so show that time as waiting.
-        const spans = tracks.get(event.node)
-        const from = spans?.at(-1)?.to ?? timeMs
-        if (from < timeMs) spans?.push({ kind: 'waiting', title: 'Checks', from, to: timeMs })
+        const nodeSpans = tracks.get(event.node)
+        const from = nodeSpans?.at(-1)?.to ?? timeMs
+        if (from < timeMs) nodeSpans?.push({ kind: 'waiting', title: 'Checks', from, to: timeMs })
         break
       }
       case 'lane-stopped':
-        if (gates.has(event.stop.part)) endGate(event.stop.part, 'not passed', timeMs)
+        if (openGates.has(event.stop.part)) endGate(event.stop.part, 'not passed', timeMs)
         break
       case 'run-paused':
       case 'run-failed':
-        endGates(timeMs)
+        endOpenGates(timeMs)
         lastStop = { stop: event.stop, timeMs }
         break
       case 'run-resumed':
-        endGates(lastEventAt)
+        endOpenGates(lastEventMs)
         endPause(timeMs, `${event.by.user} on ${event.by.host}`)
         break
       case 'run-abandoned':
         if (lastStop) endPause(timeMs, event.by)
         break
     }
-    lastEventAt = timeMs
+    lastEventMs = timeMs
   }
-  for (const part of [...steps.keys()]) endStep(part, 'working', lastEventAt)
-  endGates(lastEventAt)
-  if (lastStop) endPause(lastEventAt, undefined)
+  for (const partId of [...startMsByStep.keys()]) endStep(partId, 'working', lastEventMs)
+  endOpenGates(lastEventMs)
+  if (lastStop) endPause(lastEventMs, undefined)
   return { tracks, pauses, checks, passedAtOnce }
 }
 
 /** Returns a scale that maps a time to a position from 0 to 1, leaving out the pauses. */
 export function createTimeScaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
-  const getActiveMs = (time: number): number =>
-    time - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(time, pause.to) - pause.from), 0)
+  const getActiveMs = (timeMs: number): number =>
+    timeMs - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(timeMs, pause.to) - pause.from), 0)
   const totalMs = Math.max(1, getActiveMs(to))
   return { seconds: totalMs / 1000, place: (at: number): number => Math.min(1, Math.max(0, getActiveMs(at) / totalMs)) }
 }

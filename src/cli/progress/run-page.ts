@@ -29,14 +29,14 @@ export function renderRunReportHtml(events: readonly JournaledEvent[], state: Ru
   const { plan, drivers } = state
   const from = Date.parse(firstEvent.at)
   const to = Date.parse(events.at(-1)?.at ?? firstEvent.at)
-  const history = buildRunTimeline(firstEvent, events)
-  const { seconds } = createTimeScaleWithoutPauses({ from, to }, history.pauses)
+  const runTimeline = buildRunTimeline(firstEvent, events)
+  const { seconds } = createTimeScaleWithoutPauses({ from, to }, runTimeline.pauses)
   const operators = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
   return htmlPage(
     `${plan.title} (${status})`,
     html`<h1>${plan.title}</h1>
 <p class="${status === 'finished' ? 'good' : 'bad'}"><b>${status}</b></p>
-${describeNodeProgress(state).map(line => html`<p>${line}</p>`)}
+${describeNodeProgress(state).map(progressLine => html`<p>${progressLine}</p>`)}
 ${stopBox(state)}
 ${htmlDefinitionList([
   ['Cluster', [`${plan.cluster.name} (${plan.cluster.id})`]],
@@ -44,22 +44,22 @@ ${htmlDefinitionList([
   ['Run by', [operators.join(', ')]],
   ['Started', [formatUtcTime(from)]],
   ['Last event', [formatUtcTime(to)]],
-  ['Took', [`${formatRoughDuration(seconds)}${history.pauses.length > 0 ? ', without pauses' : ''}`]],
+  ['Took', [`${formatRoughDuration(seconds)}${runTimeline.pauses.length > 0 ? ', without pauses' : ''}`]],
 ])}
 <h2>Timeline</h2>
-${timeline(history, { from, to }, notStarted(state))}
+${timeline(runTimeline, { from, to }, notStarted(state))}
 <h2>Pauses</h2>
-${pauseTable(history.pauses)}
+${pauseTable(runTimeline.pauses)}
 <h2>Decisions</h2>
 ${decisionTable(events, state)}
 <h2>Checks</h2>
-${checkTable(history)}
+${checkTable(runTimeline)}
 <h2>Log</h2>
 ${log(events, state)}`,
   )
 }
 
-const formatUtcTime = (time: number): string => `${new Date(time).toISOString().slice(0, 19).replace('T', ' ')} UTC`
+const formatUtcTime = (timeMs: number): string => `${new Date(timeMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
 const orNone = (rows: readonly unknown[], table: Html): Html => (rows.length > 0 ? table : html`<p>None.</p>`)
 
 function stopBox({ status }: RunState): Html {
@@ -77,24 +77,24 @@ const notStarted = ({ rollings }: RunState): readonly string[] =>
 function timeline(
   { tracks, pauses }: RunTimeline,
   period: { readonly from: number; readonly to: number },
-  waitingNodes: readonly string[],
+  unstartedNodes: readonly string[],
 ): Html {
   const { place, seconds } = createTimeScaleWithoutPauses(period, pauses)
-  const percent = (share: number): string => `${(share * 100).toFixed(2)}%`
+  const formatPercent = (fraction: number): string => `${(fraction * 100).toFixed(2)}%`
   // Only numbers that we computed go into the style attribute.
-  const renderMark = (className: string, from: number, to: number, title: string): Html =>
-    html`<i class="${className}" style="left:${percent(place(from))};width:${percent(place(to) - place(from))}" title="${title}"></i>`
-  const lines = pauses.map(({ from }) => renderMark('pause', from, from, 'paused'))
-  const rows = [...tracks].map(([name, spans]) => {
+  const renderMark = (className: string, startMs: number, endMs: number, tooltip: string): Html =>
+    html`<i class="${className}" style="left:${formatPercent(place(startMs))};width:${formatPercent(place(endMs) - place(startMs))}" title="${tooltip}"></i>`
+  const pauseMarks = pauses.map(({ from }) => renderMark('pause', from, from, 'paused'))
+  const trackRows = [...tracks].map(([trackName, spans]) => {
     const bars = spans.map(({ kind, from, to, title }) =>
       renderMark(kind, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
     )
-    return html`<div class="track"><span>${name}</span><span class="bar">${[...bars, ...lines]}</span></div>`
+    return html`<div class="track"><span>${trackName}</span><span class="bar">${[...bars, ...pauseMarks]}</span></div>`
   })
-  const ticks = [0, 0.25, 0.5, 0.75, 1].map(share => html`<span>${formatRoughDuration(share * seconds)}</span>`)
+  const ticks = [0, 0.25, 0.5, 0.75, 1].map(fraction => html`<span>${formatRoughDuration(fraction * seconds)}</span>`)
   return html`<p class="key dim"><span><i></i>working</span> <span><i class="waiting"></i>being checked</span> <span><i class="failed"></i>failed</span> <span><i class="pause"></i>paused, see below</span></p>
-${rows}
-${waitingNodes.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
+${trackRows}
+${unstartedNodes.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
 <div class="track dim"><span></span><span class="ticks">${ticks}</span></div>`
 }
 
@@ -120,18 +120,18 @@ const resolutions = {
 
 /** Returns a table of the decisions that operators made before and during the run. */
 function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): Html {
-  const titles = getPartLabels(plan)
-  const title = (part: string): string => {
-    const label = titles.get(part)
-    return label?.lane ? `${label.lane.node}: ${label.title}` : (label?.title ?? part)
+  const partLabels = getPartLabels(plan)
+  const getPartTitle = (partId: string): string => {
+    const partLabel = partLabels.get(partId)
+    return partLabel?.lane ? `${partLabel.lane.node}: ${partLabel.title}` : (partLabel?.title ?? partId)
   }
   const decisionRows = events.flatMap((event): readonly (readonly string[])[] => {
     const timeText = formatUtcTime(Date.parse(event.at))
     switch (event.event) {
       case 'overridden':
-        return [[timeText, event.by, `continue although this check fails: ${title(event.part)}`, event.reason]]
+        return [[timeText, event.by, `continue although this check fails: ${getPartTitle(event.part)}`, event.reason]]
       case 'resolved':
-        return [[timeText, event.by, `${resolutions[event.as]}: ${title(event.part)}`, event.reason]]
+        return [[timeText, event.by, `${resolutions[event.as]}: ${getPartTitle(event.part)}`, event.reason]]
       case 'node-dropped':
         return [
           [
@@ -171,9 +171,9 @@ ${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
 }
 
 function log(events: readonly JournaledEvent[], { run, plan }: RunState): Html {
-  const titles = getPartLabels(plan)
+  const partLabels = getPartLabels(plan)
   const lines = events.slice(-maxLogEvents).flatMap(event => {
-    const answer = describeRunEvent(event, titles)
+    const answer = describeRunEvent(event, partLabels)
     return answer
       ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.scope.padEnd(16)} ${toPrintableLine(answer.text)}`]
       : []

@@ -32,11 +32,11 @@ export function createScreenRenderer(
   let startEvent: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
   let tracker: ProgressTracker | undefined
   let pendingDraw: Promise<void> | undefined
-  let state: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
+  let displayMode: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
   const write = createWriterIgnoringStreamErrors(stream)
-  const lines = createLogRenderer(write)
+  const fallbackRenderer = createLogRenderer(write)
 
-  const screen = (isFinal: boolean): ProgressScreen =>
+  const createScreen = (isFinal: boolean): ProgressScreen =>
     new ProgressScreen(
       stream,
       {
@@ -49,21 +49,21 @@ export function createScreenRenderer(
       },
       isFinal,
     )
-  const liveScreen = screen(false)
+  const liveScreen = createScreen(false)
 
   const showCursor = (): void => write('\u001b[?25h')
   stream.on('error', () => {
-    if (state === 'gone') return
-    state = 'gone'
+    if (displayMode === 'gone') return
+    displayMode = 'gone'
     liveScreen.end()
   })
 
   function drawLines(error: unknown): void {
-    if (state !== 'drawn') return
-    state = 'lines'
+    if (displayMode !== 'drawn') return
+    displayMode = 'lines'
     liveScreen.end()
     write(escapeControlCharacters(`The progress display failed; continuing with plain lines. ${errorMessage(error)}\n`))
-    if (startEvent) lines.replay([startEvent])
+    if (startEvent) fallbackRenderer.replay([startEvent])
   }
 
   function track(event: TimestampedRunEvent): void {
@@ -80,13 +80,13 @@ export function createScreenRenderer(
   }
 
   return {
-    replay(events) {
-      events.forEach(track)
+    replay(pastEvents) {
+      pastEvents.forEach(track)
       draw()
     },
     emit(event) {
-      if (state === 'lines') lines.emit(event)
-      if (state !== 'drawn') return
+      if (displayMode === 'lines') fallbackRenderer.emit(event)
+      if (displayMode !== 'drawn') return
       track(event)
       draw()
     },
@@ -94,12 +94,12 @@ export function createScreenRenderer(
       await pendingDraw
       process.off('exit', showCursor)
       liveScreen.end()
-      if (state !== 'drawn' || !pendingDraw) return
+      if (displayMode !== 'drawn' || !pendingDraw) return
       try {
-        const finalScreen = screen(true)
+        const finalScreen = createScreen(true)
         await finalScreen.render()
         finalScreen.end()
-        state = 'closed'
+        displayMode = 'closed'
       } catch (error) {
         drawLines(error)
       }

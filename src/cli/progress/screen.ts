@@ -67,9 +67,9 @@ export class ProgressScreen extends DefaultRenderer {
    * and erased at the end.
    */
   constructor(stream: NodeJS.WriteStream, options: ProgressScreenOptions, isFinal: boolean) {
-    const tasks: ListrDefaultRendererTask[] = []
+    const listrTasks: ListrDefaultRendererTask[] = []
     super(
-      tasks,
+      listrTasks,
       {
         formatOutput: isFinal ? 'wrap' : 'truncate',
         lazy: isFinal,
@@ -81,7 +81,7 @@ export class ProgressScreen extends DefaultRenderer {
       },
       new ListrEventManager(),
     )
-    this.#tasks = tasks
+    this.#tasks = listrTasks
     this.#stream = stream
     this.#options = options
     this.#isLast = isFinal
@@ -123,12 +123,12 @@ export class ProgressScreen extends DefaultRenderer {
     this.#stream.write(text)
   }
 
-  override create(options?: Parameters<DefaultRenderer['create']>[0]): string {
+  override create(renderOptions?: Parameters<DefaultRenderer['create']>[0]): string {
     const { head, rows, foot }: ProgressScreenContent = this.#options.getContent()
     updateListrTasksFromRows(this.#tasks, rows, this.#isLast ? this.#stream.columns - 6 : unlimitedWidth)
     const line = (text: string): string[] => this.format(toPrintableLine(text), '', 0)
-    const wrap = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
-    return [...head.flatMap(line), super.create(options), ...foot.flatMap(wrap)].join('\n')
+    const wrapLine = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
+    return [...head.flatMap(line), super.create(renderOptions), ...foot.flatMap(wrapLine)].join('\n')
   }
 }
 
@@ -185,11 +185,11 @@ function updateListrTasksFromRows(
 }
 
 function newTask(): ListrDefaultRendererTask {
-  const list = new Listr<unknown, 'default', 'silent'>([{ title: '', task: () => undefined }], {
+  const listr = new Listr<unknown, 'default', 'silent'>([{ title: '', task: () => undefined }], {
     registerSignalListeners: false,
     exitOnError: false,
   })
-  const [task] = list.tasks
+  const [task] = listr.tasks
   if (!task) throw new Error('listr2 made no task')
   task.isEnabled = () => true
   return task

@@ -6,12 +6,12 @@ import type { WriteText } from './renderer.ts'
  * pipe would kill the process in the middle of a run.
  */
 export function createWriterIgnoringStreamErrors(stream: NodeJS.WritableStream): WriteText {
-  let isGone = false
+  let hasStreamFailed = false
   stream.on('error', () => {
-    isGone = true
+    hasStreamFailed = true
   })
   return text => {
-    if (!isGone) stream.write(text)
+    if (!hasStreamFailed) stream.write(text)
   }
 }
 

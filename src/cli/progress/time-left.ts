@@ -25,126 +25,126 @@ interface RollingTimes {
 export interface TimeLeftEstimator {
   handleEvent(event: TimestampedRunEvent): void
   /** Returns text like `2 of 12 done, about 40 min left`. */
-  formatProgress(rolling: RollingPart, now: number): string
+  formatProgress(rollingPart: RollingPart, nowMs: number): string
   /** Returns text like `about 40 min left`, or undefined if there is no estimate yet or no node is left. */
-  formatTimeLeft(rolling: RollingPart, now: number): string | undefined
+  formatTimeLeft(rollingPart: RollingPart, nowMs: number): string | undefined
   /** Returns the average time per node in seconds, or undefined if none was timed. */
-  measured(rolling: PartId): number | undefined
+  measured(rollingId: PartId): number | undefined
   /** Returns the seconds of the slowest node so far, or else the plan's estimate. */
-  getSlowestSeconds(rolling: PartId): number
+  getSlowestSeconds(rollingId: PartId): number
 }
 
 export function createTimeLeftEstimator(): TimeLeftEstimator {
-  const rollings = new Map<PartId, RollingTimes>()
-  const timesOf = (id: PartId): RollingTimes => {
+  const timesByRollingId = new Map<PartId, RollingTimes>()
+  const getRollingTimes = (rollingId: PartId): RollingTimes => {
     const nothing = { doneCount: 0, timedCount: 0, tookMs: 0, slowestMs: 0, lastFinishedAt: 0, hasSoaked: false }
-    const times = rollings.get(id) ?? {
+    const rollingTimes = timesByRollingId.get(rollingId) ?? {
       started: new Map(),
       failedNodes: new Set(),
       onlyChecked: new Set(),
       retried: new Set(),
       ...nothing,
     }
-    rollings.set(id, times)
-    return times
+    timesByRollingId.set(rollingId, rollingTimes)
+    return rollingTimes
   }
 
   let plan: Pick<Plan, 'stages' | 'estimates'> = { stages: [] }
-  let titles: ReturnType<typeof getPartLabels> = new Map()
-  const findEstimate = (id: PartId) => plan.estimates?.find(({ of }) => of === id)
-  const measured = (id: PartId): number | undefined => {
-    const times = rollings.get(id)
+  let partLabels: ReturnType<typeof getPartLabels> = new Map()
+  const findEstimate = (rollingId: PartId) => plan.estimates?.find(({ of }) => of === rollingId)
+  const getAverageSeconds = (rollingId: PartId): number | undefined => {
+    const times = timesByRollingId.get(rollingId)
     return times && times.timedCount > 0 ? times.tookMs / times.timedCount / 1000 : undefined
   }
 
-  const formatTimeLeft = (rolling: RollingPart, now: number): string | undefined => {
-    const times = rollings.get(rolling.id)
-    const laneSeconds = measured(rolling.id) ?? findEstimate(rolling.id)?.each
-    const seconds = times && laneSeconds !== undefined ? secondsLeft(rolling, times, laneSeconds, now) : undefined
+  const formatTimeLeft = (rollingPart: RollingPart, nowMs: number): string | undefined => {
+    const times = timesByRollingId.get(rollingPart.id)
+    const laneSeconds = getAverageSeconds(rollingPart.id) ?? findEstimate(rollingPart.id)?.each
+    const seconds = times && laneSeconds !== undefined ? secondsLeft(rollingPart, times, laneSeconds, nowMs) : undefined
     if (seconds === undefined) return undefined
-    const laterSeconds = listRollingParts(plan).reduce((sum, otherPart) => {
+    const laterPartsSeconds = listRollingParts(plan).reduce((sum, otherPart) => {
       const estimate = findEstimate(otherPart.id)
-      return estimate && !rollings.has(otherPart.id) ? sum + estimateRollingSeconds(otherPart, estimate) : sum
+      return estimate && !timesByRollingId.has(otherPart.id) ? sum + estimateRollingSeconds(otherPart, estimate) : sum
     }, 0)
-    const partText = formatApproximateDuration(seconds)
-    const totalText = formatApproximateDuration(seconds + laterSeconds)
-    return `${partText} left${totalText === partText ? '' : `, ${totalText.replace('about ', '')} in all`}`
+    const partTimeText = formatApproximateDuration(seconds)
+    const totalText = formatApproximateDuration(seconds + laterPartsSeconds)
+    return `${partTimeText} left${totalText === partTimeText ? '' : `, ${totalText.replace('about ', '')} in all`}`
   }
 
   return {
     formatTimeLeft,
-    getSlowestSeconds: id => (rollings.get(id)?.slowestMs ?? 0) / 1000 || (findEstimate(id)?.each ?? 0),
-    measured,
-    formatProgress(rolling, now) {
-      const doneText = `${rollings.get(rolling.id)?.doneCount ?? 0} of ${rolling.lanes.length} done`
-      const timeLeft = formatTimeLeft(rolling, now)
-      return timeLeft === undefined ? doneText : `${doneText}, ${timeLeft}`
+    getSlowestSeconds: id => (timesByRollingId.get(id)?.slowestMs ?? 0) / 1000 || (findEstimate(id)?.each ?? 0),
+    measured: getAverageSeconds,
+    formatProgress(rollingPart, nowMs) {
+      const doneText = `${timesByRollingId.get(rollingPart.id)?.doneCount ?? 0} of ${rollingPart.lanes.length} done`
+      const timeLeftText = formatTimeLeft(rollingPart, nowMs)
+      return timeLeftText === undefined ? doneText : `${doneText}, ${timeLeftText}`
     },
     handleEvent(event) {
-      const eventTime = Date.parse(event.at)
+      const eventMs = Date.parse(event.at)
       switch (event.event) {
         case 'run-started':
           plan = event.plan
-          titles = getPartLabels(event.plan)
+          partLabels = getPartLabels(event.plan)
           return
         case 'step-finished': {
-          const lane = titles.get(event.part)?.lane
-          if (lane && event.found === 'in-place') timesOf(lane.rolling).onlyChecked.add(lane.node)
+          const lane = partLabels.get(event.part)?.lane
+          if (lane && event.found === 'in-place') getRollingTimes(lane.rolling).onlyChecked.add(lane.node)
           return
         }
         case 'run-resumed':
           // Don't time nodes that were in progress during the pause: the wait would distort the estimate.
-          for (const { started } of rollings.values()) started.clear()
+          for (const { started } of timesByRollingId.values()) started.clear()
           return
         case 'lane-started': {
-          const times = timesOf(event.rolling)
-          times.started.set(event.node, eventTime)
-          if (times.failedNodes.delete(event.node)) times.retried.add(event.node)
+          const rollingTimes = getRollingTimes(event.rolling)
+          rollingTimes.started.set(event.node, eventMs)
+          if (rollingTimes.failedNodes.delete(event.node)) rollingTimes.retried.add(event.node)
           return
         }
         case 'lane-finished': {
-          const times = timesOf(event.rolling)
-          const startedAt = times.started.get(event.node)
+          const times = getRollingTimes(event.rolling)
+          const laneStartMs = times.started.get(event.node)
           times.started.delete(event.node)
           times.doneCount++
-          times.lastFinishedAt = eventTime
-          if (startedAt === undefined || times.onlyChecked.has(event.node)) return
+          times.lastFinishedAt = eventMs
+          if (laneStartMs === undefined || times.onlyChecked.has(event.node)) return
           times.timedCount++
-          times.tookMs += eventTime - startedAt
-          if (!times.retried.has(event.node)) times.slowestMs = Math.max(times.slowestMs, eventTime - startedAt)
+          times.tookMs += eventMs - laneStartMs
+          if (!times.retried.has(event.node)) times.slowestMs = Math.max(times.slowestMs, eventMs - laneStartMs)
           return
         }
         case 'lane-stopped': {
-          const times = timesOf(event.rolling)
-          times.started.delete(event.node)
-          times.failedNodes.add(event.node)
+          const rollingTimes = getRollingTimes(event.rolling)
+          rollingTimes.started.delete(event.node)
+          rollingTimes.failedNodes.add(event.node)
           return
         }
         case 'node-dropped':
           for (const { id, lanes } of listRollingParts(plan)) {
             if (!lanes.some(({ node }) => node === event.node)) continue
             // Count a dropped node as failed, since neither needs more time.
-            timesOf(id).started.delete(event.node)
-            timesOf(id).failedNodes.add(event.node)
+            getRollingTimes(id).started.delete(event.node)
+            getRollingTimes(id).failedNodes.add(event.node)
           }
           return
         case 'soaked':
-          timesOf(event.rolling).hasSoaked = true
+          getRollingTimes(event.rolling).hasSoaked = true
       }
     },
   }
 }
 
-function secondsLeft(part: RollingPart, times: RollingTimes, laneSeconds: number, now: number): number | undefined {
+function secondsLeft(part: RollingPart, times: RollingTimes, laneSeconds: number, nowMs: number): number | undefined {
   const { lanes, atMost, canaries, soak } = part
-  const remainingTimes = [...times.started.values()].map(startMs => Math.max(0, laneSeconds - (now - startMs) / 1000))
+  const remainingTimes = [...times.started.values()].map(startMs => Math.max(0, laneSeconds - (nowMs - startMs) / 1000))
   const waiting = lanes.length - times.doneCount - times.failedNodes.size - remainingTimes.length
   if (waiting + remainingTimes.length <= 0) return undefined
 
   const canariesLeft = Math.max(0, Math.min(canaries, lanes.length) - times.doneCount)
   const alone = Math.max(0, canariesLeft - remainingTimes.length)
-  const toSoak = canaries === 0 || times.hasSoaked || lanes.length <= canaries ? 0 : soak
-  const soakedFor = canariesLeft > 0 ? 0 : (now - times.lastFinishedAt) / 1000
+  const soakSeconds = canaries === 0 || times.hasSoaked || lanes.length <= canaries ? 0 : soak
+  const soakedSeconds = canariesLeft > 0 ? 0 : (nowMs - times.lastFinishedAt) / 1000
   const sideBySide = ((waiting - alone) * laneSeconds + remainingTimes.reduce((sum, left) => sum + left, 0)) / atMost
-  return alone * laneSeconds + Math.max(0, toSoak - soakedFor) + Math.max(sideBySide, ...remainingTimes)
+  return alone * laneSeconds + Math.max(0, soakSeconds - soakedSeconds) + Math.max(sideBySide, ...remainingTimes)
 }

@@ -10,11 +10,11 @@ export interface PlanPartLabel {
 
 /** Returns the title and location of every part by id, including nested parts. */
 export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PlanPartLabel> {
-  const titles = new Map<PartId, PlanPartLabel>()
+  const partLabels = new Map<PartId, PlanPartLabel>()
   const add = (part: LanePart, stage: string, lane?: PlanPartLabel['lane']) => {
     const childParts = part.kind === 'during' ? [part.open, ...part.parts, part.close] : []
     for (const { id, title } of [part, ...childParts])
-      titles.set(id, lane ? { title: stripNodeName(lane.node, title), stage, lane } : { title, stage })
+      partLabels.set(id, lane ? { title: stripNodeName(lane.node, title), stage, lane } : { title, stage })
   }
   for (const { id: stage, parts } of plan.stages)
     for (const part of parts) {
@@ -22,10 +22,10 @@ export function getPartLabels(plan: Plan): ReadonlyMap<PartId, PlanPartLabel> {
         add(part, stage)
         continue
       }
-      titles.set(part.id, { title: part.title, stage })
+      partLabels.set(part.id, { title: part.title, stage })
       for (const { node, parts } of part.lanes) for (const child of parts) add(child, stage, { rolling: part.id, node })
     }
-  return titles
+  return partLabels
 }
 
 /** Removes the node's name from the start or end of a title, because the display shows the name beside it. */
@@ -41,7 +41,7 @@ export const withoutNodePrefix = (node: NodeName, text: string): string =>
 /** Appends the observed details to the title, except those that the title already contains. */
 export function appendDetailsToTitle(title: string, details: string): string {
   if (details.toLowerCase().startsWith(title.toLowerCase())) return details
-  const isNews = (clause: string) => !clause.includes(' ') || !title.toLowerCase().includes(clause.toLowerCase())
-  const newDetails = details.split(', ').filter(isNews)
+  const isNewDetail = (clause: string) => !clause.includes(' ') || !title.toLowerCase().includes(clause.toLowerCase())
+  const newDetails = details.split(', ').filter(isNewDetail)
   return newDetails.length === 0 ? title : `${title} (${newDetails.join(', ')})`
 }

@@ -16,7 +16,7 @@ import {
 export interface ProxyEnvironmentOptions {
   readonly environment: NodeJS.ProcessEnv
   /** Reports a setting that should be corrected even though the connection works. */
-  readonly warn: (line: string) => void
+  readonly warn: (warning: string) => void
 }
 
 export const defaultProxyEnvironmentOptions: ProxyEnvironmentOptions = { environment: process.env, warn: warnOnce }
@@ -26,9 +26,9 @@ export class OutboundConnectionError extends OperationError {
   /** The error code of the direct attempt. */
   readonly code: string
 
-  constructor(refusal: string, directError: unknown) {
+  constructor(proxyRefusalText: string, directError: unknown) {
     const code = errorCode(directError) ?? 'ETIMEDOUT'
-    super(`${refusal}; without it: ${code}`)
+    super(`${proxyRefusalText}; without it: ${code}`)
     this.code = code
   }
 }
@@ -70,21 +70,21 @@ export async function sendOutbound<T extends OutboundAnswer>(
 ): Promise<OutboundResult<T>> {
   const proxySetting = findProxy(destination, proxyOptions.environment)
   if (proxySetting === undefined) return { answer: await send(undefined, signal) }
-  const routeByServer = workingRoutes.get(proxyOptions) ?? new Map<string, OutboundRoute['kind']>()
-  workingRoutes.set(proxyOptions, routeByServer)
-  const proxy = parseProxy(proxySetting)
-  const knownRoute = routeByServer.get(serverKey(destination))
-  let refusal = proxy ? undefined : "the proxy's address is not an http or https URL"
+  const routeKindByServer = workingRoutes.get(proxyOptions) ?? new Map<string, OutboundRoute['kind']>()
+  workingRoutes.set(proxyOptions, routeKindByServer)
+  const proxyUrl = parseProxy(proxySetting)
+  const workingRouteKind = routeKindByServer.get(serverKey(destination))
+  let refusal = proxyUrl ? undefined : "the proxy's address is not an http or https URL"
   let doubtfulAnswer: T | undefined
   let directError: unknown
   let isProxySilent = false
-  for (const route of listRoutes(destination, proxy, knownRoute)) {
+  for (const route of listRoutes(destination, proxyUrl, workingRouteKind)) {
     if (isProxySilent && route.kind !== 'direct') continue
-    const isUntried = route.kind !== 'direct' && route.kind !== knownRoute
-    const silence = isUntried && route.kind === 'forward' ? watchForSilence(destination) : undefined
+    const isRouteUntried = route.kind !== 'direct' && route.kind !== workingRouteKind
+    const silenceWatcher = isRouteUntried && route.kind === 'forward' ? watchForSilence(destination) : undefined
     try {
-      const answer = await send(route, silence ? AbortSignal.any([signal, silence.signal]) : signal)
-      const proxyRefusal = route.kind === 'direct' ? undefined : findRefusal(answer, route, isUntried)
+      const answer = await send(route, silenceWatcher ? AbortSignal.any([signal, silenceWatcher.signal]) : signal)
+      const proxyRefusal = route.kind === 'direct' ? undefined : findRefusal(answer, route, isRouteUntried)
       if (proxyRefusal) {
         // The first route decides: after its 503, a later route's 403 must not prevent a retry.
         if (proxyRefusal.mayBeFinal && refusal === undefined) doubtfulAnswer = answer
@@ -95,29 +95,29 @@ export async function sendOutbound<T extends OutboundAnswer>(
       doubtfulAnswer?.discard()
       // The same refusal without the proxy was the server's own, and is no reason to avoid the proxy.
       if (route.kind === 'direct' && refusal && !answer.isFromServer && answer.status >= 300) return { answer }
-      routeByServer.set(serverKey(destination), route.kind)
+      routeKindByServer.set(serverKey(destination), route.kind)
       if (route.kind === 'direct' && refusal)
         proxyOptions.warn(`Add ${destination.host} to NO_PROXY: it was reached directly, because ${refusal}.`)
       return { answer }
     } catch (error) {
       // A proxy may refuse by hanging up. Once a route has worked, the caller decides about a retry.
-      const isHangUp = isUntried && (route.kind === 'forward' || hasErrorCode(error, 'ECONNRESET', 'EPIPE'))
+      const isHangUp = isRouteUntried && (route.kind === 'forward' || hasErrorCode(error, 'ECONNRESET', 'EPIPE'))
       if (signal.aborted || !(error instanceof RouteClosedError || isHangUp)) {
         doubtfulAnswer?.discard()
         throw error
       }
-      isProxySilent ||= silence?.signal.aborted === true
+      isProxySilent ||= silenceWatcher?.signal.aborted === true
       if (route.kind === 'direct') directError = error instanceof Error ? error.cause : undefined
       else if (error instanceof RouteClosedError) refusal ??= error.message
       else
         refusal ??= describeRouteFailure(route, isProxySilent ? 'no answer in time' : (errorCode(error) ?? 'no answer'))
     } finally {
-      silence?.stop()
+      silenceWatcher?.stop()
     }
   }
-  const doubt = new OutboundConnectionError(refusal ?? 'the proxy failed', directError)
-  if (doubtfulAnswer) return { answer: doubtfulAnswer, doubt }
-  throw doubt
+  const connectionError = new OutboundConnectionError(refusal ?? 'the proxy failed', directError)
+  if (doubtfulAnswer) return { answer: doubtfulAnswer, doubt: connectionError }
+  throw connectionError
 }
 
 /** Returns the host and port of the proxy through which requests go, or undefined if they go directly. */
@@ -141,8 +141,8 @@ function listRoutes(
   proxy: URL | undefined,
   preferredKind: OutboundRoute['kind'] | undefined,
 ): readonly OutboundRoute[] {
-  const kinds = isTls ? (['tunnel'] as const) : (['forward', 'tunnel'] as const)
-  const routes = [...(proxy ? kinds.map(kind => ({ kind, proxy })) : []), direct]
+  const proxyRouteKinds = isTls ? (['tunnel'] as const) : (['forward', 'tunnel'] as const)
+  const routes = [...(proxy ? proxyRouteKinds.map(kind => ({ kind, proxy })) : []), direct]
   return routes.toSorted((a, b) => Number(b.kind === preferredKind) - Number(a.kind === preferredKind))
 }
 
@@ -174,9 +174,9 @@ function watchForSilence(destination: OutboundDestination): { readonly signal: A
   const controller = new AbortController()
   let isStopped = false
   const timer = setTimeout(async () => {
-    const socket = await connectOnRoute(destination, direct).catch(() => undefined)
-    socket?.destroy()
-    if (socket && !isStopped) controller.abort()
+    const probeSocket = await connectOnRoute(destination, direct).catch(() => undefined)
+    probeSocket?.destroy()
+    if (probeSocket && !isStopped) controller.abort()
   }, routeTimeoutMs)
   return {
     signal: controller.signal,

@@ -19,33 +19,33 @@ const loopbackHosts = ['localhost', '127.0.0.0/8', '::1']
 /** Returns the proxy's address as written in the environment, or undefined for a direct connection. */
 export function findProxy(destination: OutboundDestination, environment: NodeJS.ProcessEnv): string | undefined {
   const variable = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
-  const exceptions = [
+  const noProxyPatterns = [
     ...loopbackHosts,
     ...(variable('no_proxy')
       ?.toLowerCase()
       .match(/[^\s,]+/g) ?? []),
   ]
-  if (exceptions.some(exception => covers(exception, destination))) return undefined
+  if (noProxyPatterns.some(noProxyPattern => covers(noProxyPattern, destination))) return undefined
   if (!destination.isTls) return variable('http_proxy')
   // With NODE_USE_ENV_PROXY, Node's fetch in dcosctl 0.3 and older also sent HTTPS notifications through HTTP_PROXY.
   return variable('https_proxy') ?? (environment.NODE_USE_ENV_PROXY === '1' ? variable('http_proxy') : undefined)
 }
 
-function covers(exception: string, { host, port }: OutboundDestination): boolean {
-  if (exception === '*') return true
-  const [, hostPattern = exception, onlyPort = port] = /^([^:]*|\[.*\]):(\d+)$/.exec(exception) ?? []
-  if (Number(onlyPort) !== port) return false
+function covers(noProxyPattern: string, { host, port }: OutboundDestination): boolean {
+  if (noProxyPattern === '*') return true
+  const [, hostPattern = noProxyPattern, patternPort = port] = /^([^:]*|\[.*\]):(\d+)$/.exec(noProxyPattern) ?? []
+  if (Number(patternPort) !== port) return false
   if (isIP(host)) return isInNetwork(host, withoutBrackets(hostPattern))
   return `.${host}`.endsWith(`.${hostPattern.replace(/^\*?\./, '')}`)
 }
 
 function isInNetwork(address: string, network: string): boolean {
-  const [family, allBits] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
-  const [, baseAddress = '', bits = allBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(network) ?? []
-  if (isIP(baseAddress) !== isIP(address) || Number(bits) > allBits) return false
-  const list = new BlockList()
-  list.addSubnet(baseAddress, Number(bits), family)
-  return list.check(address, family)
+  const [family, addressBits] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
+  const [, baseAddress = '', prefixLength = addressBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(network) ?? []
+  if (isIP(baseAddress) !== isIP(address) || Number(prefixLength) > addressBits) return false
+  const subnetMatcher = new BlockList()
+  subnetMatcher.addSubnet(baseAddress, Number(prefixLength), family)
+  return subnetMatcher.check(address, family)
 }
 
 const withoutBrackets = (host: string): string => host.replace(/^\[(.*)\]$/, '$1')

@@ -15,20 +15,20 @@ const errorBodySchema = z.object({
  */
 export function rejectedRequestError(
   service: HttpService,
-  path: string,
+  requestPath: string,
   { status, body }: ServiceResponse,
 ): UnexpectedResponseError {
   if (status === 401 || status === 403)
-    return new UnexpectedResponseError(service, path, status, `${status}: it requires a login`)
+    return new UnexpectedResponseError(service, requestPath, status, `${status}: it requires a login`)
   const parseResult = errorBodySchema.safeParse(tryParseJson(body.toString('utf8')))
-  if (!parseResult.success) return new UnexpectedResponseError(service, path, status, String(status))
+  if (!parseResult.success) return new UnexpectedResponseError(service, requestPath, status, String(status))
   const { message, details, deployments } = parseResult.data
-  const fieldErrors = details.map(({ path: field, errors }) => `${field}: ${errors.join(', ')}`)
-  const locks = deployments.map(({ id }) => `deployment ${id}`)
-  const detailText = [...fieldErrors, ...locks].join('; ')
+  const fieldErrors = details.map(({ path: fieldPath, errors }) => `${fieldPath}: ${errors.join(', ')}`)
+  const deploymentTexts = deployments.map(({ id }) => `deployment ${id}`)
+  const detailText = [...fieldErrors, ...deploymentTexts].join('; ')
   return new UnexpectedResponseError(
     service,
-    path,
+    requestPath,
     status,
     `${status} ${message}${detailText ? ` (${detailText})` : ''}`.slice(0, 400),
   )

@@ -23,8 +23,8 @@ export function createRouteAgent(protocol: string, route: OutboundRoute | undefi
   const isTls = protocol === 'https:'
   const agent: http.Agent = new (isTls ? https : http).Agent({ keepAlive: true })
   if (route)
-    agent.createConnection = (options, callback) => {
-      connectOnRoute({ host: options.host ?? '', port: Number(options.port), isTls }, route).then(
+    agent.createConnection = (connectOptions, callback) => {
+      connectOnRoute({ host: connectOptions.host ?? '', port: Number(connectOptions.port), isTls }, route).then(
         socket => callback?.(null, socket),
         error => callback?.(error, new net.Socket()),
       )
@@ -40,8 +40,8 @@ export function addressRequest(
 ): { readonly path: string; readonly headers: Readonly<Record<string, string>> } {
   if (route?.kind !== 'forward') return { path, headers: {} }
   // A cache must not answer for the server. On a PUT, S3 would store this header with the object.
-  const noCache = /^(GET|HEAD)$/.test(method) && { 'cache-control': 'no-cache' }
-  return { path: `http://${host}${path}`, headers: { ...proxyLoginHeader(route.proxy), ...noCache } }
+  const noCacheHeader = /^(GET|HEAD)$/.test(method) && { 'cache-control': 'no-cache' }
+  return { path: `http://${host}${path}`, headers: { ...proxyLoginHeader(route.proxy), ...noCacheHeader } }
 }
 
 /**
@@ -73,7 +73,7 @@ async function connectTcp(destination: OutboundDestination, route: OutboundRoute
 async function openTunnel(proxy: URL, { host, port }: OutboundDestination): Promise<Socket> {
   const proxyTarget = urlToDestination(proxy)
   const path = `${net.isIPv6(host) ? `[${host}]` : host}:${port}`
-  const request = (proxyTarget.isTls ? https : http).request({
+  const connectRequest = (proxyTarget.isTls ? https : http).request({
     host: proxyTarget.host,
     port: proxyTarget.port,
     servername: serverName(proxyTarget.host),
@@ -82,8 +82,8 @@ async function openTunnel(proxy: URL, { host, port }: OutboundDestination): Prom
     headers: { host: path, ...proxyLoginHeader(proxy) },
     agent: false,
   })
-  const timer = setTimeout(() => request.destroy(timedOut()), routeTimeoutMs)
-  const [{ statusCode }, socket] = await once(request.end(), 'connect').finally(() => clearTimeout(timer))
+  const timer = setTimeout(() => connectRequest.destroy(timedOut()), routeTimeoutMs)
+  const [{ statusCode }, socket] = await once(connectRequest.end(), 'connect').finally(() => clearTimeout(timer))
   if (statusCode === 200) return socket
   socket.destroy()
   throw new RouteClosedError(describeProxyStatus(proxy, statusCode))
@@ -96,16 +96,16 @@ export const basicAuthHeader = ({ username, password }: URL): string | undefined
     : undefined
 
 function proxyLoginHeader(proxy: URL): Readonly<Record<string, string>> {
-  const login = basicAuthHeader(proxy)
-  return login ? { 'proxy-authorization': login } : {}
+  const authorization = basicAuthHeader(proxy)
+  return authorization ? { 'proxy-authorization': authorization } : {}
 }
 
 const startTls = (socket: Socket, host: string, timeoutMs: number): Promise<Socket> =>
   ready(tls.connect({ socket, host, servername: serverName(host) }), 'secureConnect', timeoutMs)
 
-async function ready(socket: Socket, event: 'connect' | 'secureConnect', timeoutMs: number): Promise<Socket> {
+async function ready(socket: Socket, readyEvent: 'connect' | 'secureConnect', timeoutMs: number): Promise<Socket> {
   const timer = setTimeout(() => socket.destroy(timedOut()), timeoutMs)
-  await once(socket, event).finally(() => clearTimeout(timer))
+  await once(socket, readyEvent).finally(() => clearTimeout(timer))
   return socket
 }
 

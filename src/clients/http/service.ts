@@ -53,11 +53,11 @@ export function parseJsonResponse<T>(
   response: ServiceResponse,
   schema: z.ZodType<T>,
 ): T {
-  const refuse = (responseText: string) => new UnexpectedResponseError(service, path, response.status, responseText)
-  if (response.status === 401 || response.status === 403) throw refuse(`${response.status}: it requires a login`)
+  const buildError = (responseText: string) => new UnexpectedResponseError(service, path, response.status, responseText)
+  if (response.status === 401 || response.status === 403) throw buildError(`${response.status}: it requires a login`)
   if (response.status !== 200) {
-    const text = response.body.toString('utf8')
-    throw refuse(`${response.status} ${firstWords(messageOf(tryParseJson(text)) ?? text)}`)
+    const bodyText = response.body.toString('utf8')
+    throw buildError(`${response.status} ${firstWords(messageOf(tryParseJson(bodyText)) ?? bodyText)}`)
   }
   let parseResult: z.ZodSafeParseResult<T>
   try {
@@ -65,11 +65,11 @@ export function parseJsonResponse<T>(
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
     const text = response.body.toString('utf8', 0, 1000)
-    throw refuse(/^\s*</.test(text) ? 'an HTML page, not JSON' : `something that is not JSON: ${firstWords(text)}`)
+    throw buildError(/^\s*</.test(text) ? 'an HTML page, not JSON' : `something that is not JSON: ${firstWords(text)}`)
   }
   if (parseResult.success) return parseResult.data
-  const [issue] = parseResult.error.issues
-  throw refuse(`JSON of another shape: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`)
+  const [schemaIssue] = parseResult.error.issues
+  throw buildError(`JSON of another shape: ${schemaIssue?.path.join('.') ?? ''} ${schemaIssue?.message ?? ''}`)
 }
 
 const messageOf = (json: unknown): string | undefined =>

@@ -32,51 +32,51 @@ const [openList, closeList, openObject, closeObject] = [0x5b, 0x5d, 0x7b, 0x7d]
 
 function objectIn(bytes: Buffer, shape: Shape): unknown {
   let offset = skipWhitespace(bytes, 0)
-  const valueIn = (from: number, to: number): unknown => JSON.parse(bytes.toString('utf8', from, to))
-  if (bytes[offset] !== openObject) return valueIn(0, bytes.length)
+  const parseRange = (startOffset: number, to: number): unknown => JSON.parse(bytes.toString('utf8', startOffset, to))
+  if (bytes[offset] !== openObject) return parseRange(0, bytes.length)
 
-  const list = (element: Shape): unknown[] => {
-    const items: unknown[] = []
+  const readArray = (itemShape: Shape): unknown[] => {
+    const arrayItems: unknown[] = []
     offset = skipWhitespace(bytes, offset + 1)
     while (bytes[offset] !== closeList) {
-      const end = endOfValue(bytes, offset)
-      items.push(picked(valueIn(offset, end), element))
-      offset = skipWhitespace(bytes, end)
+      const itemEnd = endOfValue(bytes, offset)
+      arrayItems.push(picked(parseRange(offset, itemEnd), itemShape))
+      offset = skipWhitespace(bytes, itemEnd)
       if (bytes[offset] === comma) offset = skipWhitespace(bytes, offset + 1)
       else if (bytes[offset] !== closeList) throw notJson(offset)
     }
     offset += 1
-    return items
+    return arrayItems
   }
 
-  const fields: [string, unknown][] = []
+  const keptFields: [string, unknown][] = []
   offset = skipWhitespace(bytes, offset + 1)
   while (bytes[offset] !== closeObject) {
     const endOfKey = endOfValue(bytes, offset)
-    const key = valueIn(offset, endOfKey)
+    const key = parseRange(offset, endOfKey)
     offset = skipWhitespace(bytes, endOfKey)
     if (typeof key !== 'string' || bytes[offset] !== colon) throw notJson(offset)
     offset = skipWhitespace(bytes, offset + 1)
-    const element = Object.hasOwn(shape, key) ? elementShape(shape[key]) : undefined
-    if (element && bytes[offset] === openList) fields.push([key, list(element)])
+    const itemShape = Object.hasOwn(shape, key) ? elementShape(shape[key]) : undefined
+    if (itemShape && bytes[offset] === openList) keptFields.push([key, readArray(itemShape)])
     else {
-      const end = endOfValue(bytes, offset)
-      if (Object.hasOwn(shape, key)) fields.push([key, valueIn(offset, end)])
-      offset = end
+      const valueEnd = endOfValue(bytes, offset)
+      if (Object.hasOwn(shape, key)) keptFields.push([key, parseRange(offset, valueEnd)])
+      offset = valueEnd
     }
     offset = skipWhitespace(bytes, offset)
     if (bytes[offset] === comma) offset = skipWhitespace(bytes, offset + 1)
     else if (bytes[offset] !== closeObject) throw notJson(offset)
   }
   if (skipWhitespace(bytes, offset + 1) < bytes.length) throw notJson(offset)
-  return Object.fromEntries(fields)
+  return Object.fromEntries(keptFields)
 }
 
 const notJson = (offset: number) => new SyntaxError(`no JSON at byte ${offset}`)
 
 const picked = (value: unknown, shape: Shape): unknown =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? Object.fromEntries(Object.entries(value).filter(([name]) => Object.hasOwn(shape, name)))
+    ? Object.fromEntries(Object.entries(value).filter(([fieldName]) => Object.hasOwn(shape, fieldName)))
     : value
 
 function skipWhitespace(bytes: Buffer, start: number): number {

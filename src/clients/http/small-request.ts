@@ -13,7 +13,7 @@ export interface SmallRequest {
   /** A shorter limit for the beginning of the answer. */
   readonly answerTimeoutMs?: number
   /** Recognizes an answer that can't be the proxy's refusal. */
-  readonly isFromServer: (headers: OutboundAnswer['headers']) => boolean
+  readonly isFromServer: (responseHeaders: OutboundAnswer['headers']) => boolean
 }
 
 type SmallAnswer = OutboundAnswer & { readonly response: http.IncomingMessage }
@@ -28,7 +28,7 @@ export function sendSmallRequest(
   proxyOptions: ProxyEnvironmentOptions,
 ): Promise<OutboundResult<SmallAnswer>> {
   const authorization = basicAuthHeader(url)
-  const ownHeaders = {
+  const baseHeaders = {
     'user-agent': 'dcosctl',
     accept: '*/*',
     ...(authorization && { authorization }),
@@ -38,9 +38,9 @@ export function sendSmallRequest(
     const { path, headers } = addressRequest(route, { method, host: url.host, path: url.pathname + url.search })
     const agent = createRouteAgent(url.protocol, route)
     return new Promise<SmallAnswer>((resolve, reject) => {
-      const client = url.protocol === 'https:' ? https : http
-      const request = client
-        .request(url.origin, { method, path, headers: { ...ownHeaders, ...headers }, agent, signal })
+      const httpModule = url.protocol === 'https:' ? https : http
+      const request = httpModule
+        .request(url.origin, { method, path, headers: { ...baseHeaders, ...headers }, agent, signal })
         .on('error', reject)
         .on('response', response =>
           resolve({
@@ -53,11 +53,11 @@ export function sendSmallRequest(
         )
         .end(json && JSON.stringify(json))
       if (answerTimeoutMs === undefined) return
-      const timer = setTimeout(
+      const answerTimer = setTimeout(
         () => request.destroy(new OperationError(`no answer within ${answerTimeoutMs / 1000} s`)),
         answerTimeoutMs,
       )
-      for (const event of ['response', 'close']) request.once(event, () => clearTimeout(timer))
+      for (const eventName of ['response', 'close']) request.once(eventName, () => clearTimeout(answerTimer))
     })
   })
 }

@@ -32,16 +32,16 @@ export function flattenGroupTree(root: MarathonGroup): AppsAndGroups {
     enforceRole,
     dependencies: dependencies.map(dependency => toAbsoluteAppId(dependency, id)),
   }))
-  const member = (kind: AppOrPodKind, definition: AppDefinition) => ({
+  const toAppOrPod = (kind: AppOrPodKind, definition: AppDefinition) => ({
     kind,
     id: toAbsoluteAppId(definition.id),
     definition,
   })
-  const members = allGroups.flatMap(({ apps, pods }) => [
-    ...apps.map(app => member('app', app)),
-    ...pods.map(({ spec }) => member('pod', spec)),
+  const appsAndPods = allGroups.flatMap(({ apps, pods }) => [
+    ...apps.map(app => toAppOrPod('app', app)),
+    ...pods.map(({ spec }) => toAppOrPod('pod', spec)),
   ])
-  return { apps: addOwnAndInheritedDependencies(byId(members), groups), groups }
+  return { apps: addOwnAndInheritedDependencies(byId(appsAndPods), groups), groups }
 }
 
 export const listAppsAndPods = (root: MarathonGroup): readonly AppOrPod[] => flattenGroupTree(root).apps
@@ -61,9 +61,9 @@ export function addOwnAndInheritedDependencies<T extends { readonly id: string; 
 ): readonly (T & Pick<AppOrPod, 'dependsOn'>)[] {
   const ofGroup = new Map(groups.flatMap(({ id, dependencies }) => (dependencies ? [[id, dependencies] as const] : [])))
   return apps.map(app => {
-    const inheritedIds = getAncestorGroupIds(app.id).flatMap(group => ofGroup.get(group) ?? [])
+    const inheritedIds = getAncestorGroupIds(app.id).flatMap(groupId => ofGroup.get(groupId) ?? [])
     const ownIds = getDeclaredDependencies(new DefinitionValueWithPath(app.definition), getParentGroupId(app.id))
-    return { ...app, dependsOn: [...inheritedIds.map(id => `${id}/`), ...ownIds] }
+    return { ...app, dependsOn: [...inheritedIds.map(inheritedId => `${inheritedId}/`), ...ownIds] }
   })
 }
 
@@ -72,11 +72,11 @@ export const getDeclaredDependencies = (root: DefinitionValueWithPath, base: str
 
 /** Returns the names of the settings that both groups specify with different values. */
 export function diffGroupSettings(group: GroupSettings, otherGroup: GroupSettings): readonly string[] {
-  const text = (value: boolean | readonly string[]) =>
-    String(typeof value === 'boolean' ? value : [...new Set(value)].toSorted())
-  return (['dependencies', 'enforceRole'] as const).filter(name => {
-    const a = group[name]
-    const b = otherGroup[name]
-    return a !== undefined && b !== undefined && text(a) !== text(b)
+  const toComparableText = (settingValue: boolean | readonly string[]) =>
+    String(typeof settingValue === 'boolean' ? settingValue : [...new Set(settingValue)].toSorted())
+  return (['dependencies', 'enforceRole'] as const).filter(settingName => {
+    const ownValue = group[settingName]
+    const b = otherGroup[settingName]
+    return ownValue !== undefined && b !== undefined && toComparableText(ownValue) !== toComparableText(b)
   })
 }

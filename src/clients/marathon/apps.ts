@@ -40,16 +40,16 @@ export function createOrReplaceAppOrPod(
   kind: AppOrPodKind,
   wantedApp: AppDefinition,
   liveApp: AppDefinition | undefined,
-  settings: MarathonSettings,
+  marathonSettings: MarathonSettings,
 ): Promise<string> {
   const path = pathOf(kind, wantedApp.id)
   if (kind === 'pod') return beginDeployment(marathon, liveApp ? 'PUT' : 'POST', liveApp ? path : folder.pod, wantedApp)
   if (wantedApp.executorResources) {
     // `partialUpdate=false` drops `executorResources`. A partial update that names every field also replaces the app,
     // and keeps them.
-    const fullDefinition = { ...emptyFields, ...normalizeDefinition(kind, wantedApp, settings) }
+    const fullDefinition = { ...emptyFields, ...normalizeDefinition(kind, wantedApp, marathonSettings) }
     if (!liveApp) return beginDeployment(marathon, 'POST', folder.app, fullDefinition)
-    if (Object.keys(normalizeDefinition(kind, liveApp, settings)).every(name => name in fullDefinition))
+    if (Object.keys(normalizeDefinition(kind, liveApp, marathonSettings)).every(name => name in fullDefinition))
       return beginDeployment(marathon, 'PUT', path, fullDefinition)
   }
   return beginDeployment(marathon, 'PUT', `${path}?partialUpdate=false`, wantedApp)
@@ -116,8 +116,8 @@ interface RunningTask {
 }
 
 /** Returns an app's running tasks, or an empty list if the app does not exist. @throws UnexpectedResponseError */
-export async function fetchRunningTasks(marathon: HttpService, id: string): Promise<readonly RunningTask[]> {
-  const path = pathOf('app', id)
+export async function fetchRunningTasks(marathon: HttpService, appId: string): Promise<readonly RunningTask[]> {
+  const path = pathOf('app', appId)
   const response = await marathon.request({ path })
   if (response.status === 404) return []
   const { tasks } = parseJsonResponse(marathon, path, response, appWithTasksSchema).app
@@ -156,10 +156,10 @@ export async function cancelDeploymentWithoutRollback(marathon: HttpService, id:
 export async function findDeploymentsAffecting(
   marathon: HttpService,
   kind: AppOrPodKind,
-  id: string,
+  appId: string,
 ): Promise<readonly string[]> {
-  const underWay = await fetchDeployments(marathon)
-  const isAffected = ({ affectedApps, affectedPods }: (typeof underWay)[number]) =>
-    (kind === 'app' ? affectedApps : affectedPods).includes(id)
-  return underWay.filter(isAffected).map(deployment => deployment.id)
+  const activeDeployments = await fetchDeployments(marathon)
+  const affectsApp = ({ affectedApps, affectedPods }: (typeof activeDeployments)[number]) =>
+    (kind === 'app' ? affectedApps : affectedPods).includes(appId)
+  return activeDeployments.filter(affectsApp).map(deployment => deployment.id)
 }

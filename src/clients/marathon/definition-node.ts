@@ -23,9 +23,9 @@ export class DefinitionValueWithPath {
   }
 
   at(...keys: readonly Key[]): DefinitionValueWithPath {
-    let node: DefinitionValueWithPath = this
-    for (const key of keys) node = new DefinitionValueWithPath(childOf(node.value, key), node, key)
-    return node
+    let descendant: DefinitionValueWithPath = this
+    for (const key of keys) descendant = new DefinitionValueWithPath(childOf(descendant.value, key), descendant, key)
+    return descendant
   }
 
   get isThere(): boolean {
@@ -41,7 +41,7 @@ export class DefinitionValueWithPath {
     return Array.isArray(this.value) ? this.value.map((_, index) => this.at(index)) : []
   }
   get fields(): readonly (readonly [name: string, value: DefinitionValueWithPath])[] {
-    return isObject(this.value) ? Object.keys(this.value).map(name => [name, this.at(name)]) : []
+    return isObject(this.value) ? Object.keys(this.value).map(fieldName => [fieldName, this.at(fieldName)]) : []
   }
 }
 

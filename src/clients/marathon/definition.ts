@@ -13,16 +13,16 @@ import { hasPersistentVolumes } from './rules/volumes.ts'
 
 /** Strips the fields that Marathon adds, and the old fields that a PUT would reject. */
 export function toSubmittableDefinition(definition: AppDefinition): AppDefinition {
-  const isLeftOut = (name: string): boolean => {
+  const isLeftOut = (fieldName: string): boolean => {
     // Marathon 1.4 returns `uris` and `ports` next to the fields that replace them.
-    if (name === 'uris') return !isNullOrEmpty(definition.fetch)
-    if (name === 'ports') return !isNullOrEmpty(definition.portDefinitions)
-    if (name === 'residency') return !hasPersistentVolumes(new DefinitionValueWithPath(definition))
-    const shape = fieldShapesByKind.app[name]
-    return shape !== undefined && isFieldWrittenByMarathon(shape)
+    if (fieldName === 'uris') return !isNullOrEmpty(definition.fetch)
+    if (fieldName === 'ports') return !isNullOrEmpty(definition.portDefinitions)
+    if (fieldName === 'residency') return !hasPersistentVolumes(new DefinitionValueWithPath(definition))
+    const fieldShape = fieldShapesByKind.app[fieldName]
+    return fieldShape !== undefined && isFieldWrittenByMarathon(fieldShape)
   }
-  const ownFields = Object.entries(definition).filter(([name, value]) => value !== null && !isLeftOut(name))
-  return { ...Object.fromEntries(ownFields), id: toAbsoluteAppId(definition.id) }
+  const keptFields = Object.entries(definition).filter(([fieldName, value]) => value !== null && !isLeftOut(fieldName))
+  return { ...Object.fromEntries(keptFields), id: toAbsoluteAppId(definition.id) }
 }
 
 /** Returns the definition as Marathon will eventually report it. Without `settings`, an omitted role stays unset. */
@@ -31,12 +31,12 @@ export function normalizeDefinition(
   definition: AppDefinition,
   settings?: MarathonSettings,
 ): AppDefinition {
-  const { definition: shown } = validateAndNormalizeDefinition(kind, definition, {
+  const { definition: normalizedDefinition } = validateAndNormalizeDefinition(kind, definition, {
     settings: settings ?? defaultMarathonSettings,
     lasting: true,
   })
-  if (!settings && !definition.role) delete shown.role
-  return { ...shown, id: toAbsoluteAppId(definition.id) }
+  if (!settings && !definition.role) delete normalizedDefinition.role
+  return { ...normalizedDefinition, id: toAbsoluteAppId(definition.id) }
 }
 
 /**
@@ -65,9 +65,9 @@ export function diffDefinitionFields(
   const b = normalizeDefinition(kind, withoutHaproxyStartedAtLabel(otherDefinition), settings)
   keepServicePorts(a, b, settings ?? defaultMarathonSettings)
   keepServicePorts(b, a, settings ?? defaultMarathonSettings)
-  const isOpen = (name: string) => name === 'id' || (name === 'role' && !(a.role && b.role))
+  const isIgnored = (fieldName: string) => fieldName === 'id' || (fieldName === 'role' && !(a.role && b.role))
   return Object.keys({ ...a, ...b })
-    .filter(name => !isOpen(name) && a[name] !== b[name] && toCanonicalJson(a[name]) !== toCanonicalJson(b[name]))
+    .filter(name => !isIgnored(name) && a[name] !== b[name] && toCanonicalJson(a[name]) !== toCanonicalJson(b[name]))
     .toSorted()
 }
 
@@ -82,14 +82,14 @@ function keepServicePorts(
 ): void {
   const appPorts = getServicePorts(app)
   const requestedPorts = new Set(appPorts.map(({ number }) => number))
-  const freePorts = getServicePorts(oldApp).flatMap(({ number = 0 }) =>
+  const reusablePorts = getServicePorts(oldApp).flatMap(({ number = 0 }) =>
     number >= rangeStart && number < rangeEnd && !requestedPorts.has(number) ? number : [],
   )
   for (const { path } of appPorts.filter(({ number }) => number === 0))
     Reflect.set(
       Object(new DefinitionValueWithPath(app).at(...path.slice(0, -1)).value),
       path.at(-1) ?? '',
-      freePorts.shift() ?? 0,
+      reusablePorts.shift() ?? 0,
     )
 }
 
@@ -105,16 +105,16 @@ export function listAppPrerequisites(
   settings: MarathonSettings,
   isNew: boolean,
 ): readonly string[] {
-  const root = new DefinitionValueWithPath(definition)
+  const definitionRoot = new DefinitionValueWithPath(definition)
   const prerequisites: string[] = []
-  const sources = root.at('secrets').fields.flatMap(([, secret]) => secret.at('source').text ?? [])
-  if (sources.length > 0) prerequisites.push(`the secret ${sources.join(', ')} in the secret store`)
-  if (isNew && hasPersistentVolumes(root))
+  const secretSources = definitionRoot.at('secrets').fields.flatMap(([, secret]) => secret.at('source').text ?? [])
+  if (secretSources.length > 0) prerequisites.push(`the secret ${secretSources.join(', ')} in the secret store`)
+  if (isNew && hasPersistentVolumes(definitionRoot))
     prerequisites.push('its persistent volumes, whose data is in no backup: it starts with empty ones')
-  const acceptedRoles = root.at('acceptedResourceRoles').items.flatMap(({ text }) => text ?? [])
-  const { text: role = '*' } = root.at('role')
+  const acceptedRoles = definitionRoot.at('acceptedResourceRoles').items.flatMap(({ text }) => text ?? [])
+  const { text: role = '*' } = definitionRoot.at('role')
   const roles = new Set([...acceptedRoles, ...(getAllowedRoles(definition.id, settings).includes(role) ? [] : [role])])
-  const foreignRoles = [...roles].filter(candidate => candidate !== '*' && candidate !== settings.role)
+  const foreignRoles = [...roles].filter(neededRole => neededRole !== '*' && neededRole !== settings.role)
   if (foreignRoles.length > 0) prerequisites.push(`resources of the role ${foreignRoles.join(', ')}`)
   return prerequisites
 }

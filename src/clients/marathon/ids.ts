@@ -1,9 +1,9 @@
 // Ids of apps, pods and groups (mesosphere/marathon state/PathId.scala).
 
 /** Resolves an id against a base group: `../db` in `/shop/eu` is `/shop/db`. */
-export function toAbsoluteAppId(id: string, base = '/'): string {
+export function toAbsoluteAppId(id: string, baseGroupId = '/'): string {
   const parts: string[] = []
-  for (const part of (id.startsWith('/') ? id : `${base}/${id}`).split('/')) {
+  for (const part of (id.startsWith('/') ? id : `${baseGroupId}/${id}`).split('/')) {
     if (part === '..') parts.pop()
     else if (part !== '.' && part !== '') parts.push(part)
   }
@@ -14,8 +14,8 @@ export function toAbsoluteAppId(id: string, base = '/'): string {
  * True if the id is the group or lies below it: `/shop` contains itself, `/shop/web` and `/shop/eu/web`; `/` contains
  * all.
  */
-export const isWithinGroup = (id: string, group: string): boolean =>
-  group === '/' || id === group || id.startsWith(`${group}/`)
+export const isWithinGroup = (id: string, groupId: string): boolean =>
+  groupId === '/' || id === groupId || id.startsWith(`${groupId}/`)
 
 export const getParentGroupId = (id: string): string => id.slice(0, id.lastIndexOf('/')) || '/'
 

@@ -48,14 +48,14 @@ export interface MarathonAppsGroupsAndSettings extends AppsAndGroups {
  * @throws UnexpectedResponseError
  */
 export async function fetchAppsGroupsAndSettings(marathon: HttpService): Promise<MarathonAppsGroupsAndSettings> {
-  const [root, flags] = await Promise.all([fetchRootGroup(marathon), flagsOf(marathon)])
-  const contents = flattenGroupTree(root)
-  return { ...contents, settings: withEnforceRoleOfGroups(flags, contents.groups) }
+  const [rootGroup, baseSettings] = await Promise.all([fetchRootGroup(marathon), flagsOf(marathon)])
+  const appsAndGroups = flattenGroupTree(rootGroup)
+  return { ...appsAndGroups, settings: withEnforceRoleOfGroups(baseSettings, appsAndGroups.groups) }
 }
 
 /** Fetches only the settings needed to interpret one app or pod. @throws UnexpectedResponseError */
 export async function fetchMarathonSettingsForApp(marathon: HttpService, id: string): Promise<MarathonSettings> {
   const [top] = getAncestorGroupIds(id)
-  const [flags, group] = await Promise.all([flagsOf(marathon), top && fetchGroup(marathon, top, 'without apps')])
-  return withEnforceRoleOfGroups(flags, group ? [group] : [])
+  const [baseSettings, group] = await Promise.all([flagsOf(marathon), top && fetchGroup(marathon, top, 'without apps')])
+  return withEnforceRoleOfGroups(baseSettings, group ? [group] : [])
 }

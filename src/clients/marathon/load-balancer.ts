@@ -23,25 +23,25 @@ const statsPath = '/haproxy?stats;csv'
  * @throws UnexpectedResponseError
  */
 export async function fetchHaproxyServers(balancer: HttpService): Promise<readonly HaproxyServer[]> {
-  const [head = '', ...rows] = (await textOf(balancer, statsPath)).split('\n')
-  const names = head.replace(/^# /, '').split(',')
+  const [headerLine = '', ...csvLines] = (await textOf(balancer, statsPath)).split('\n')
+  const columnNames = headerLine.replace(/^# /, '').split(',')
   // Splitting the CSV at commas is safe: the columns up to the status hold no quotes and no commas.
-  const reader = (name: string) => {
-    const column = names.indexOf(name)
-    if (column === -1) throw unexpected(balancer, statsPath, `no column ${name}`)
-    return (row: readonly string[]) => row[column] ?? ''
+  const createColumnReader = (columnName: string) => {
+    const columnIndex = columnNames.indexOf(columnName)
+    if (columnIndex === -1) throw unexpected(balancer, statsPath, `no column ${columnName}`)
+    return (cells: readonly string[]) => cells[columnIndex] ?? ''
   }
-  const server = reader('svname')
-  const readQueued = reader('qcur')
-  const readOpen = reader('scur')
-  const status = reader('status')
-  return rows
-    .map(row => row.split(','))
-    .filter(row => row.length > 1 && !['FRONTEND', 'BACKEND'].includes(server(row)))
-    .map(row => {
-      const connections = Number(readQueued(row)) + Number(readOpen(row))
+  const readServerName = createColumnReader('svname')
+  const readQueuedCount = createColumnReader('qcur')
+  const readOpenCount = createColumnReader('scur')
+  const readStatus = createColumnReader('status')
+  return csvLines
+    .map(csvLine => csvLine.split(','))
+    .filter(cells => cells.length > 1 && !['FRONTEND', 'BACKEND'].includes(readServerName(cells)))
+    .map(cells => {
+      const connections = Number(readQueuedCount(cells)) + Number(readOpenCount(cells))
       if (!Number.isInteger(connections)) throw unexpected(balancer, statsPath, 'something else than numbers')
-      return { name: server(row), state: parseServerStatus(status(row)), connections }
+      return { name: readServerName(cells), state: parseServerStatus(readStatus(cells)), connections }
     })
 }
 
@@ -58,10 +58,10 @@ const processesPath = '/_haproxy_getpids'
  * @throws UnexpectedResponseError
  */
 export async function hasOldHaproxyProcess(balancer: HttpService): Promise<boolean> {
-  const text = (await textOf(balancer, processesPath)).trim()
-  if (!/^\d+( \d+)*$/.test(text)) throw unexpected(balancer, processesPath, 'something else than process ids')
+  const processIdsText = (await textOf(balancer, processesPath)).trim()
+  if (!/^\d+( \d+)*$/.test(processIdsText)) throw unexpected(balancer, processesPath, 'something else than process ids')
   // Two processes are normal: one serves, and one starts it (since Marathon-LB 1.12; zdd.py check_haproxy_reloading).
-  return text.split(' ').length > 2
+  return processIdsText.split(' ').length > 2
 }
 
 async function textOf(balancer: HttpService, path: string): Promise<string> {
@@ -75,6 +75,6 @@ const unexpected = (balancer: HttpService, path: string, responseText: string) =
 
 /** Whether this server is the task with this host and port (mesosphere/marathon-lb `config`). */
 export function isHaproxyServerForTask({ name }: HaproxyServer, host: string, port: number): boolean {
-  const start = `${host.replaceAll(/[^a-zA-Z0-9-]/g, '_')}_`
-  return name.startsWith(start) && name.endsWith(`_${port}`)
+  const hostPrefix = `${host.replaceAll(/[^a-zA-Z0-9-]/g, '_')}_`
+  return name.startsWith(hostPrefix) && name.endsWith(`_${port}`)
 }

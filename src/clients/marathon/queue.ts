@@ -38,13 +38,13 @@ export async function fetchLaunchQueue(marathon: HttpService): Promise<readonly 
   return entries.flatMap(({ app, pod, since, delay, processedOffersSummary }) => {
     const appOrPod = app ?? pod
     if (!appOrPod) return []
-    const waits = delay.overdue ? 'for-offers' : 'after-failures'
+    const waitReason = delay.overdue ? 'for-offers' : 'after-failures'
     const lastDecline = processedOffersSummary?.rejectSummaryLastOffers.findLast(({ declined }) => declined > 0)
     return [
       {
         id: appOrPod.id,
         since: since === undefined ? undefined : new Date(since),
-        waits,
+        waits: waitReason,
         ...(lastDecline && { declinedFor: lastDecline.reason }),
       },
     ]

@@ -14,6 +14,6 @@ const pattern = /^(.+?)\.((?:instance-|marathon-)?[0-9a-f]{8}(?:-[0-9a-f]{4}){3}
 
 /** Returns the app and instance in a task id, or undefined if Marathon did not start the task. */
 export function parseMarathonTaskId(id: string): AppInstanceId | undefined {
-  const [, app, instance] = pattern.exec(id) ?? []
-  return app && instance ? { app: `/${app.replaceAll('_', '/')}`, instance } : undefined
+  const [, encodedAppId, instance] = pattern.exec(id) ?? []
+  return encodedAppId && instance ? { app: `/${encodedAppId.replaceAll('_', '/')}`, instance } : undefined
 }

@@ -21,16 +21,16 @@ export async function describeUnhealthyApps(
   wantedIds: { readonly apps: readonly string[]; readonly pods: readonly string[] },
 ): Promise<readonly string[]> {
   const allApps = wantedIds.apps.length === 0 ? [] : (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps
-  const podsNow = wantedIds.pods.length === 0 ? [] : await fetchPodStatuses(marathon)
+  const podStatuses = wantedIds.pods.length === 0 ? [] : await fetchPodStatuses(marathon)
   return [
-    ...wantedIds.apps.flatMap(id => {
-      const status = allApps.find(app => app.id === id)
-      return status ? describeAppProblems(status) : [`${id} is not there`]
+    ...wantedIds.apps.flatMap(appId => {
+      const appStatus = allApps.find(app => app.id === appId)
+      return appStatus ? describeAppProblems(appStatus) : [`${appId} is not there`]
     }),
-    ...wantedIds.pods.flatMap(id => {
-      const podStatus = podsNow.find(pod => pod.id === id)
+    ...wantedIds.pods.flatMap(podId => {
+      const podStatus = podStatuses.find(pod => pod.id === podId)
       if (podStatus?.status === 'STABLE') return []
-      return [`${id} is ${podStatus?.status ?? 'not there'}`]
+      return [`${podId} is ${podStatus?.status ?? 'not there'}`]
     }),
   ]
 }
@@ -39,10 +39,10 @@ export async function describeUnhealthyApps(
 export async function describeDeploymentProgress(
   marathon: HttpService,
   kind: 'app' | 'pod',
-  id: string,
+  appId: string,
 ): Promise<string | undefined> {
-  if (kind === 'pod') return (await fetchPodStatuses(marathon)).find(pod => pod.id === id)?.status
-  const status = (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps.find(app => app.id === id)
+  if (kind === 'pod') return (await fetchPodStatuses(marathon)).find(pod => pod.id === appId)?.status
+  const status = (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps.find(app => app.id === appId)
   return status && `${status.tasksRunning} running, ${status.tasksStaged} starting, ${status.instances} wanted`
 }
 

@@ -30,15 +30,15 @@ export async function findWaitingDeployments(
   marathon: HttpService,
   deployments: readonly MarathonDeployment[],
 ): Promise<readonly { readonly id: string; readonly reason: string }[]> {
-  const queue = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(entry => [entry.id, entry]))
+  const queueEntryById = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(entry => [entry.id, entry]))
   return deployments.flatMap(({ id, affectedApps, affectedPods }) => {
-    const [queueEntry] = [...affectedApps, ...affectedPods].flatMap(app => queue.get(app) ?? [])
+    const [queueEntry] = [...affectedApps, ...affectedPods].flatMap(appId => queueEntryById.get(appId) ?? [])
     return queueEntry ? [{ id, reason: describeQueueEntry(queueEntry) }] : []
   })
 }
 
 /** Formats the reasons as a sentence suffix that starts with a colon. Empty if no deployment is waiting. */
-export function formatDeploymentWaitReasons(deployments: readonly { readonly reason: string }[]): string {
-  const reasons = deployments.map(({ reason }) => reason)
+export function formatDeploymentWaitReasons(waitingDeployments: readonly { readonly reason: string }[]): string {
+  const reasons = waitingDeployments.map(({ reason }) => reason)
   return reasons.length > 0 ? `: ${formatShortList(reasons, '; ')}` : ''
 }

@@ -26,19 +26,19 @@ export function stripDefinitionDefaults(
   const full = withoutHaproxyStartedAtLabel(toSubmittableDefinition(definition))
   // The default of `upgradeStrategy` depends on the volumes.
   const { upgradeStrategy, ...rest } = full
-  const isDefault =
+  const hasDefaultStrategy =
     toCanonicalJson(normalizeDefinition(kind, rest, settings).upgradeStrategy) === toCanonicalJson(upgradeStrategy)
-  return { id: full.id, ...shortFields(fieldShapesByKind[kind], isDefault ? rest : full, settings.minor) }
+  return { id: full.id, ...shortFields(fieldShapesByKind[kind], hasDefaultStrategy ? rest : full, settings.minor) }
 }
 
 function shortFields(shapes: FieldShapes, fields: Readonly<Record<string, Json>>, minor: number): Record<string, Json> {
   const keptFields = Object.entries(fields).flatMap(([name, rawValue]) => {
     const of = Object.hasOwn(shapes, name) ? shapes[name] : undefined
     if (!of || rawValue === null || isEmptyValueTreatedAsAbsent(of, rawValue) || name === 'ignoreHttp1xx') return []
-    const value = short(of, rawValue, minor)
-    return !alwaysShown.test(name) && toCanonicalJson(value) === toCanonicalJson(getFieldDefault(of, minor))
+    const strippedValue = short(of, rawValue, minor)
+    return !alwaysShown.test(name) && toCanonicalJson(strippedValue) === toCanonicalJson(getFieldDefault(of, minor))
       ? []
-      : [[name, value] as const]
+      : [[name, strippedValue] as const]
   })
   return Object.fromEntries(keptFields.toSorted(([a], [b]) => (a < b ? -1 : 1)))
 }

@@ -101,7 +101,7 @@ function standingOf({ active, deactivated, drain_info: drainInfo }: Listed): Age
 }
 
 function usedOf({ resources: total, used_resources: used }: Listed): AgentUtilization {
-  const share = (part: number, total: number) => (total > 0 ? part / total : 0)
+  const share = (usedAmount: number, totalAmount: number) => (totalAmount > 0 ? usedAmount / totalAmount : 0)
   return { cpus: share(used.cpus, total.cpus), memory: share(used.mem, total.mem), disk: share(used.disk, total.disk) }
 }
 

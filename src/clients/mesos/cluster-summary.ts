@@ -65,7 +65,7 @@ export async function fetchClusterSummary(leader: HttpService): Promise<MesosClu
       ({ hostname, attributes, domain, resources: total, used_resources: usage, reserved_resources, deactivated }) => ({
         hostname,
         attributes: [
-          ...Object.keys(attributes).filter(name => !builtInAttributes.includes(name)),
+          ...Object.keys(attributes).filter(attributeName => !builtInAttributes.includes(attributeName)),
           ...(domain === undefined ? [] : ['fault domain']),
         ],
         total,
@@ -93,11 +93,11 @@ export async function fetchFrameworkConnections(leader: HttpService): Promise<re
     '/state-summary',
     z.object({ frameworks: frameworksSchema }),
   )
-  return frameworks.map(({ id, name, active, connected, TASK_RUNNING: running, TASK_KILLING: killing }) => ({
+  return frameworks.map(({ id, name, active, connected, TASK_RUNNING: runningCount, TASK_KILLING: killingCount }) => ({
     id,
     name,
     canLaunch: active && connected,
-    runningTasks: running + killing,
+    runningTasks: runningCount + killingCount,
   }))
 }
 

@@ -45,12 +45,12 @@ export async function fetchFrameworks(master: HttpService): Promise<readonly Mes
   )
   return [
     ...frameworks.map(entry => toFramework(entry, entry.connected && entry.active ? 'registered' : 'inactive')),
-    ...removedFrameworks.map(entry => toFramework(entry, 'removed')),
+    ...removedFrameworks.map(framework => toFramework(framework, 'removed')),
   ]
 }
 
 function toFramework(framework: z.output<typeof frameworkSchema>, state: MesosFramework['state']): MesosFramework {
-  const { id, name, role, connected, roles, tasks, unregistered_time: seconds } = framework
+  const { id, name, role, connected, roles, tasks, unregistered_time: removedAtSeconds } = framework
   return {
     id,
     name,
@@ -58,6 +58,6 @@ function toFramework(framework: z.output<typeof frameworkSchema>, state: MesosFr
     isConnected: connected,
     roles: roles ?? (role === undefined ? [] : [role]),
     tasks: state === 'removed' ? 0 : tasks.length + framework.unreachable_tasks.length,
-    removedAt: state === 'removed' && seconds > 0 ? new Date(seconds * 1000).toISOString() : null,
+    removedAt: state === 'removed' && removedAtSeconds > 0 ? new Date(removedAtSeconds * 1000).toISOString() : null,
   }
 }

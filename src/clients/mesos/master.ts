@@ -33,8 +33,8 @@ export interface MasterHealth {
  */
 export const hasLostReplicatedLogQuorum = (
   { logMembers }: Pick<MasterHealth, 'logMembers'>,
-  masters: number,
-): boolean => logMembers !== undefined && logMembers <= masters / 2
+  masterCount: number,
+): boolean => logMembers !== undefined && logMembers <= masterCount / 2
 
 /**
  * Reads a master's role and health from its metrics. `registrar/registry_size_bytes` appears only once the elected

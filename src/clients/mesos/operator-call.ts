@@ -9,8 +9,8 @@ const path = '/api/v1'
  * @param expectedStatus the expected status: 200, or 202 for changes to an agent's resources
  * @throws UnexpectedResponseError with Mesos' message
  */
-export async function callOperatorApi(master: HttpService, call: object, expectedStatus: 200 | 202): Promise<void> {
-  const { status, body: responseBody } = await master.request({ method: 'POST', path, body: JSON.stringify(call) })
+export async function callOperatorApi(master: HttpService, callBody: object, expectedStatus: 200 | 202): Promise<void> {
+  const { status, body: responseBody } = await master.request({ method: 'POST', path, body: JSON.stringify(callBody) })
   if (status === expectedStatus) return
   const bodyText = JSON.stringify(responseBody.toString('utf8').trim().slice(0, 200))
   throw new UnexpectedResponseError(master, path, status, `${status} ${bodyText}`)
@@ -23,8 +23,8 @@ export const minMarkGoneMesosVersion = '1.5'
  * Tells the leading master that the agent is gone for good. If it comes back, Mesos kills its tasks.
  * @throws UnexpectedResponseError
  */
-export const markMesosAgentGone = (master: HttpService, id: string): Promise<void> =>
-  callOperatorApi(master, { type: 'MARK_AGENT_GONE', mark_agent_gone: { agent_id: { value: id } } }, 200)
+export const markMesosAgentGone = (master: HttpService, agentId: string): Promise<void> =>
+  callOperatorApi(master, { type: 'MARK_AGENT_GONE', mark_agent_gone: { agent_id: { value: agentId } } }, 200)
 
 /**
  * Destroys persistent volumes and deletes their data. Call it before `unreserveResources`.
@@ -36,11 +36,11 @@ export const destroyVolumes = (master: HttpService, agent: string, volumes: read
 /** Releases reservations on an agent. @throws UnexpectedResponseError, for example if they include a volume */
 export const unreserveResources = (
   master: HttpService,
-  agent: string,
+  agentId: string,
   resources: readonly MesosResource[],
 ): Promise<void> =>
   callOperatorApi(
     master,
-    { type: 'UNRESERVE_RESOURCES', unreserve_resources: { agent_id: { value: agent }, resources } },
+    { type: 'UNRESERVE_RESOURCES', unreserve_resources: { agent_id: { value: agentId }, resources } },
     202,
   )

@@ -73,11 +73,11 @@ export interface TasksOfAgent {
 
 /** Returns the tasks that an agent knows, even while there is no master. @throws UnexpectedResponseError */
 export async function fetchTasksFromAgent(agent: HttpService): Promise<TasksOfAgent> {
-  const state = await fetchLargeServiceJson(agent, '/state', agentSchema)
+  const agentState = await fetchLargeServiceJson(agent, '/state', agentSchema)
   const listTasks = (executors: z.output<typeof executorsSchema>) =>
     executors.flatMap(executor => [...asEnded(executor.completed_tasks), ...executor.queued_tasks, ...executor.tasks])
-  const tasks = [...state.completed_frameworks, ...state.frameworks].flatMap(framework =>
+  const tasks = [...agentState.completed_frameworks, ...agentState.frameworks].flatMap(framework =>
     toRecords(framework, [...asEnded(listTasks(framework.completed_executors)), ...listTasks(framework.executors)]),
   )
-  return { id: state.id || undefined, startedAt: state.start_time, tasks }
+  return { id: agentState.id || undefined, startedAt: agentState.start_time, tasks }
 }

@@ -34,8 +34,8 @@ export function toSubmittableJob(job: MetronomeJob): Fields {
 export const getJobSchedules = (job: MetronomeJob): ReadonlyMap<string, Fields> =>
   new Map(
     job.schedules.map(schedule => {
-      const { nextRunAt: _, nextRuns, ...fields } = asJson(schedule)
-      return [schedule.id, fields]
+      const { nextRunAt: _, nextRuns, ...scheduleFields } = asJson(schedule)
+      return [schedule.id, scheduleFields]
     }),
   )
 
@@ -77,23 +77,23 @@ export const isSameJobSchedule = (a: Fields | undefined, b: Fields | undefined):
  * differs.
  */
 export function diffJobs(wantedJob: MetronomeJob, liveJob: MetronomeJob): readonly string[] {
-  const a = toSubmittableJob(wantedJob)
-  const b = toSubmittableJob(liveJob)
-  const runs = [a.run, b.run].map(run => (isObject(run) ? run : {}))
-  const [runA = {}, runB = {}] = runs
+  const wantedSpec = toSubmittableJob(wantedJob)
+  const liveSpec = toSubmittableJob(liveJob)
+  const runSpecs = [wantedSpec.run, liveSpec.run].map(runSpec => (isObject(runSpec) ? runSpec : {}))
+  const [wantedRun = {}, liveRun = {}] = runSpecs
   const diffFields = (fieldsA: Fields, fieldsB: Fields) =>
     [...new Set([...Object.keys(fieldsA), ...Object.keys(fieldsB)])].filter(
-      name => !isSameJsonIgnoringDefaults(fieldsA[name], fieldsB[name], defaults, name),
+      fieldName => !isSameJsonIgnoringDefaults(fieldsA[fieldName], fieldsB[fieldName], defaults, fieldName),
     )
-  const topLevelFields = diffFields(a, b).filter(name => name !== 'run')
+  const changedTopFields = diffFields(wantedSpec, liveSpec).filter(fieldName => fieldName !== 'run')
   const wantedSchedules = getJobSchedules(wantedJob)
   const liveSchedules = getJobSchedules(liveJob)
-  const changedIds = [...new Set([...wantedSchedules.keys(), ...liveSchedules.keys()])].filter(
-    id => !isSameJobSchedule(wantedSchedules.get(id), liveSchedules.get(id)),
+  const changedScheduleIds = [...new Set([...wantedSchedules.keys(), ...liveSchedules.keys()])].filter(
+    scheduleId => !isSameJobSchedule(wantedSchedules.get(scheduleId), liveSchedules.get(scheduleId)),
   )
   return [
-    ...[...topLevelFields, ...diffFields(runA, runB).map(name => `run.${name}`)].toSorted(),
-    ...changedIds.map(id => `schedule ${id}`),
+    ...[...changedTopFields, ...diffFields(wantedRun, liveRun).map(fieldName => `run.${fieldName}`)].toSorted(),
+    ...changedScheduleIds.map(scheduleId => `schedule ${scheduleId}`),
   ]
 }
 
@@ -114,13 +114,13 @@ export function isEachJobPartOldOrRestored(
   wanted: MetronomeJob | undefined,
   oldHashes: readonly string[],
 ): boolean {
-  const isKnown = (piece: Fields) => oldHashes.includes(hashJson(piece))
+  const isKnown = (jobPart: Fields) => oldHashes.includes(hashJson(jobPart))
   const spec = isKnown(getJobWithoutSchedulesAndRuns(living)) || (wanted !== undefined && isSameJobSpec(living, wanted))
   const wantedSchedules = wanted ? getJobSchedules(wanted) : new Map<string, Fields>()
   return (
     spec &&
     [...getJobSchedules(living)].every(
-      ([id, schedule]) => isKnown(schedule) || isSameJobSchedule(schedule, wantedSchedules.get(id)),
+      ([scheduleId, schedule]) => isKnown(schedule) || isSameJobSchedule(schedule, wantedSchedules.get(scheduleId)),
     )
   )
 }

@@ -27,9 +27,9 @@ export type MetronomeJob = z.output<typeof jobSchema>
  * LeaderProxyFilter), or answer 503 if there is none.
  */
 export async function isMetronomeLeader(metronome: HttpService): Promise<boolean> {
-  const info = await metronome.request({ path: '/info' })
+  const infoResponse = await metronome.request({ path: '/info' })
   // Metronome 0.2, in DC/OS 1.10.0 to 1.10.3, has no /info. Any other program on this port answers 404 too.
-  const { status, headers } = info.status === 404 ? await metronome.request({ path: '/v1/jobs' }) : info
+  const { status, headers } = infoResponse.status === 404 ? await metronome.request({ path: '/v1/jobs' }) : infoResponse
   return status === 200 && headers['x-leader'] === undefined
 }
 
@@ -37,8 +37,8 @@ export const fetchAllJobs = (metronome: HttpService): Promise<readonly Metronome
   fetchLargeServiceJson(metronome, metronomeJobsPath, metronomeJobsSchema)
 
 /** Returns a job with its schedules, or undefined if it does not exist. @throws UnexpectedResponseError */
-export async function fetchJob(metronome: HttpService, id: string): Promise<MetronomeJob | undefined> {
-  const path = `/v1/jobs/${encodeURIComponent(id)}?embed=schedules`
+export async function fetchJob(metronome: HttpService, jobId: string): Promise<MetronomeJob | undefined> {
+  const path = `/v1/jobs/${encodeURIComponent(jobId)}?embed=schedules`
   const response = await metronome.request({ path })
   return response.status === 404 ? undefined : parseJsonResponse(metronome, path, response, jobSchema)
 }

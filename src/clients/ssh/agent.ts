@@ -16,20 +16,20 @@ export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
   readonly #socketPath: string
   readonly #choose: ChooseKeys
 
-  constructor(socketPath: string, choose: ChooseKeys) {
+  constructor(socketPath: string, chooseKeys: ChooseKeys) {
     super(socketPath)
     this.#socketPath = socketPath
-    this.#choose = choose
+    this.#choose = chooseKeys
   }
 
-  override getIdentities(callback: IdentityCallback<ParsedKey>): void {
-    const parse = (wire: string): readonly ParsedKey[] => {
-      const key = ssh2.utils.parseKey(Buffer.from(wire, 'base64'))
-      return key instanceof Error ? [] : [key]
+  override getIdentities(onIdentities: IdentityCallback<ParsedKey>): void {
+    const parseWireKey = (base64Key: string): readonly ParsedKey[] => {
+      const parsedKey = ssh2.utils.parseKey(Buffer.from(base64Key, 'base64'))
+      return parsedKey instanceof Error ? [] : [parsedKey]
     }
     listAgentKeys(this.#socketPath)
-      .then(agentKeys => this.#choose(agentKeys).flatMap(parse))
-      .then(keys => callback(null, keys), callback)
+      .then(agentKeys => this.#choose(agentKeys).flatMap(parseWireKey))
+      .then(chosenKeys => onIdentities(null, chosenKeys), onIdentities)
   }
 }
 

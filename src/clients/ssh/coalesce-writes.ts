@@ -4,15 +4,15 @@ import type { Duplex } from 'node:stream'
 
 /** Makes the socket send all that is written in one turn of the event loop, promises included, in one system call. */
 export function coalesceWrites(socket: Duplex): Duplex {
-  const write = socket.write.bind(socket)
+  const originalWrite = socket.write.bind(socket)
   const destroySocket = socket.destroy.bind(socket)
   const flush = () => socket.uncork()
-  socket.write = ((...args: Parameters<typeof write>) => {
+  socket.write = ((...writeArgs: Parameters<typeof originalWrite>) => {
     if (socket.writableCorked === 0) {
       socket.cork()
       queueMicrotask(() => process.nextTick(flush))
     }
-    return write(...args)
+    return originalWrite(...writeArgs)
   }) as Duplex['write']
   socket.destroy = error => {
     flush()

@@ -35,27 +35,27 @@ export class ConnectedHost implements Host {
   readonly #sudo: SudoSettings
   #forwards = true
 
-  /** @param relays the fallback for a node whose sshd does not allow TCP forwarding */
+  /** @param relayPool the fallback for a node whose sshd does not allow TCP forwarding */
   constructor(
-    name: string,
+    nodeName: string,
     address: string,
     connection: SshConnection,
-    relays: TcpRelayPool | undefined,
-    sudo: SudoSettings,
+    relayPool: TcpRelayPool | undefined,
+    sudoSettings: SudoSettings,
   ) {
-    this.name = name
+    this.name = nodeName
     this.address = address
     this.#connection = connection
-    this.#relays = relays
-    this.#sudo = sudo
+    this.#relays = relayPool
+    this.#sudo = sudoSettings
   }
 
   async run(script: string, options: RunScriptOptions): Promise<ScriptResult> {
-    const operation = { kind: 'script', node: this.name, purpose: options.purpose } as const
+    const loggedOperation = { kind: 'script', node: this.name, purpose: options.purpose } as const
     return withWaitIndicator(
       'a command on',
       this.name,
-      runAndLogOperation(operation, () => this.#collect(script, options), formatScriptExit),
+      runAndLogOperation(loggedOperation, () => this.#collect(script, options), formatScriptExit),
     )
   }
 
@@ -68,10 +68,10 @@ export class ConnectedHost implements Host {
     const stdout = await this.#stream(script, options, stdin)
     const duplex = new Duplex({
       read: () => void stdout.resume(),
-      write: (chunk: Buffer, _, callback) => void stdin.write(chunk, callback),
-      destroy(error, callback) {
+      write: (chunk: Buffer, _, onWritten) => void stdin.write(chunk, onWritten),
+      destroy(error, onDestroyed) {
         stdout.destroy()
-        callback(error)
+        onDestroyed(error)
       },
     })
     stdout.on('data', (chunk: Buffer) => duplex.push(chunk) || stdout.pause())
@@ -92,17 +92,17 @@ export class ConnectedHost implements Host {
       idleTimeoutMs,
     }
     const startedAt = performance.now()
-    const log = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
+    const logOutcome = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
     const runningScript = startRemoteScript(this.#connection, invocation, { timeoutMs: idleTimeoutMs, signal })
     runningScript
       .then(({ ended }) => ended)
       .then(formatScriptExit, formatErrorForLog)
-      .then(log)
+      .then(logOutcome)
     const { stdout, cut } = await runningScript
-    const stop = () => cut(this.#connection.abortError('a stream'))
-    signal?.addEventListener('abort', stop, { once: true })
-    if (signal?.aborted) stop()
-    stdout.once('close', () => signal?.removeEventListener('abort', stop))
+    const abortStream = () => cut(this.#connection.abortError('a stream'))
+    signal?.addEventListener('abort', abortStream, { once: true })
+    if (signal?.aborted) abortStream()
+    stdout.once('close', () => signal?.removeEventListener('abort', abortStream))
     return stdout
   }
 
@@ -110,50 +110,50 @@ export class ConnectedHost implements Host {
     port: number,
     { timeoutMs, loopback = false }: { readonly timeoutMs: number; readonly loopback?: boolean },
   ): Promise<Duplex> {
-    const address = loopback ? '127.0.0.1' : this.address
+    const targetAddress = loopback ? '127.0.0.1' : this.address
     if (this.#forwards || !this.#relays) {
       try {
-        const tunnel = await this.#connection.forward(address, port, { timeoutMs })
+        const tunnel = await this.#connection.forward(targetAddress, port, { timeoutMs })
         return rememberTunnelSshConnection(this.#connection, tunnel)
       } catch (error) {
         if (!(error instanceof ForwardingRefusedError) || !this.#relays) throw error
         this.#forwards = false
       }
     }
-    return this.#relays.connect(this.name, address, port, { timeoutMs })
+    return this.#relays.connect(this.name, targetAddress, port, { timeoutMs })
   }
 
-  http(request: HttpRequest): Promise<ServiceResponse> {
-    const { method = 'GET', port, path } = request
+  http(httpRequest: HttpRequest): Promise<ServiceResponse> {
+    const { method = 'GET', port, path } = httpRequest
     const purpose = `${method} :${port}${path.replace(/[?#].*/s, '')}`
     return runAndLogOperation(
       { kind: 'http', node: this.name, purpose },
-      () => this.#exchange(request),
+      () => this.#exchange(httpRequest),
       ({ status }) => String(status),
     )
   }
 
-  async #exchange(request: HttpRequest): Promise<ServiceResponse> {
-    const connection = await this.connect(request.port, request)
+  async #exchange(httpRequest: HttpRequest): Promise<ServiceResponse> {
+    const tunnel = await this.connect(httpRequest.port, httpRequest)
     return sendHttpOverTunnel(
       { node: this.name, address: this.address },
-      request,
-      connection,
-      getTunnelSshConnection(connection) ?? this.#connection,
+      httpRequest,
+      tunnel,
+      getTunnelSshConnection(tunnel) ?? this.#connection,
     )
   }
 
   async put(
-    path: string,
-    bytes: Uint8Array,
+    remotePath: string,
+    fileBytes: Uint8Array,
     { runAs, mode }: { readonly runAs: RunAs; readonly mode: number },
   ): Promise<void> {
     const octal = mode.toString(8).padStart(4, '0')
-    const variables = { folder: dirname(path), name: basename(path), mode: octal, bytes: bytes.length }
-    await runScriptOrThrow(this, `writing ${path}`, putScript, {
+    const variables = { folder: dirname(remotePath), name: basename(remotePath), mode: octal, bytes: fileBytes.length }
+    await runScriptOrThrow(this, `writing ${remotePath}`, putScript, {
       runAs,
       variables,
-      stdin: bytes,
+      stdin: fileBytes,
       timeoutMs: putTimeoutMs,
     })
   }
@@ -175,25 +175,25 @@ export class ConnectedHost implements Host {
       cut(error ?? this.#connection.timeoutError('a script', timeoutMs)),
     )
     onSent(deadline.moved)
-    const stop = () => cut(this.#connection.abortError('a script'))
-    signal?.addEventListener('abort', stop, { once: true })
-    if (signal?.aborted) stop()
+    const abortScript = () => cut(this.#connection.abortError('a script'))
+    signal?.addEventListener('abort', abortScript, { once: true })
+    if (signal?.aborted) abortScript()
     try {
-      const chunks: Buffer[] = []
-      let size = 0
+      const stdoutChunks: Buffer[] = []
+      let outputByteCount = 0
       for await (const chunk of stdout) {
-        chunks.push(chunk)
-        size += chunk.length
+        stdoutChunks.push(chunk)
+        outputByteCount += chunk.length
         deadline.moved(chunk.length)
-        if (size > maxBytes)
+        if (outputByteCount > maxBytes)
           throw new TooMuchOutputError(this.name, {
             what: `a script on ${this.name} printed more than ${maxBytes} bytes`,
           })
       }
-      return { ...(await ended), stdout: Buffer.concat(chunks).toString('utf8') }
+      return { ...(await ended), stdout: Buffer.concat(stdoutChunks).toString('utf8') }
     } finally {
       deadline.clear()
-      signal?.removeEventListener('abort', stop)
+      signal?.removeEventListener('abort', abortScript)
     }
   }
 }

@@ -58,21 +58,21 @@ export class SshConnection {
     client.on('close', () => this.#drop('the connection was closed'))
     // Close our side too, because a tunnel stays half open when the node hangs up.
     client.on('end', () => this.close('the connection was closed'))
-    heartbeat.start(reason => this.close(reason))
+    heartbeat.start(closeReason => this.close(closeReason))
   }
 
   /**
-   * Pings the connection, and returns an error if it is lost or has lagged since `time` (from `performance.now()`).
+   * Pings the connection, and returns an error if it is lost or has lagged since `sinceMs` (from `performance.now()`).
    * Undefined means that a script or service, not SSH, is to blame for any silence.
    */
-  async troubleSince(time: number): Promise<NodeError | undefined> {
-    const controller = new AbortController()
-    const isLate = await Promise.race([
+  async troubleSince(sinceMs: number): Promise<NodeError | undefined> {
+    const pauseController = new AbortController()
+    const isPingLate = await Promise.race([
       this.heartbeat.roundTrip(),
-      pause(maxRoundTripMs, true, { ref: false, signal: controller.signal }),
+      pause(maxRoundTripMs, true, { ref: false, signal: pauseController.signal }),
     ])
-    controller.abort()
-    if (this.#dropError || !(isLate || this.heartbeat.hasLaggedSince(time))) return this.#dropError
+    pauseController.abort()
+    if (this.#dropError || !(isPingLate || this.heartbeat.hasLaggedSince(sinceMs))) return this.#dropError
     return new NodeUnreachableError(this.node, {
       what: `the SSH connection to ${this.node} stalls, so that no answer came in time`,
       next: [`check the network between this host and ${this.node}`],
@@ -88,10 +88,10 @@ export class SshConnection {
    * Calls back once, immediately if the connection is already lost. Returns a function that
    * unsubscribes.
    */
-  onDrop(callback: (error: NodeError) => void): () => void {
-    if (this.#dropError) callback(this.#dropError)
-    else this.#dropListeners.add(callback)
-    return () => this.#dropListeners.delete(callback)
+  onDrop(dropListener: (error: NodeError) => void): () => void {
+    if (this.#dropError) dropListener(this.#dropError)
+    else this.#dropListeners.add(dropListener)
+    return () => this.#dropListeners.delete(dropListener)
   }
 
   /** Milliseconds since the connection was last used; 0 while a channel is open. */
@@ -110,14 +110,14 @@ export class SshConnection {
    */
   async exec(
     command: string,
-    limits: SshWaitOptions,
+    waitLimits: SshWaitOptions,
   ): Promise<{ readonly channel: ClientChannel; readonly release: () => void }> {
-    const startedAt = performance.now()
+    const execStartMs = performance.now()
     const getLimitsLeft = (): SshWaitOptions => ({
-      ...limits,
-      timeoutMs: Math.max(1, limits.timeoutMs - (performance.now() - startedAt)),
+      ...waitLimits,
+      timeoutMs: Math.max(1, waitLimits.timeoutMs - (performance.now() - execStartMs)),
     })
-    const release = await this.#session(limits)
+    const release = await this.#session(waitLimits)
     try {
       for (;;) {
         const channel = await this.#open(command, getLimitsLeft())
@@ -135,13 +135,13 @@ export class SshConnection {
   /** Like `exec`, but returns undefined instead of waiting for a free session. */
   async execIfFree(
     command: string,
-    limits: SshWaitOptions,
+    waitLimits: SshWaitOptions,
   ): Promise<Awaited<ReturnType<SshConnection['exec']>> | undefined> {
-    if (this.#sessions === 0) return this.exec(command, limits)
+    if (this.#sessions === 0) return this.exec(command, waitLimits)
     if (this.#sessions >= maxSessions) return undefined
-    const release = await this.#session(limits)
+    const release = await this.#session(waitLimits)
     try {
-      const channel = await this.#open(command, limits)
+      const channel = await this.#open(command, waitLimits)
       if (channel !== 'taken') return { channel: channel, release }
       release()
       return undefined
@@ -155,13 +155,13 @@ export class SshConnection {
    * Opens a session. Returns `taken` if sshd allows no more: reason 2 of RFC 4254, 5.1, or reason 1 up to OpenSSH 7.4
    * (its serverloop.c).
    */
-  #open(command: string, limits: SshWaitOptions): Promise<ClientChannel | 'taken'> {
-    return this.wait<ClientChannel | 'taken'>('opening a session', limits, (resolve, reject, isSettled) => {
+  #open(command: string, waitLimits: SshWaitOptions): Promise<ClientChannel | 'taken'> {
+    return this.wait<ClientChannel | 'taken'>('opening a session', waitLimits, (resolve, reject, isSettled) => {
       this.#client.exec(command, { pty: false }, (error, channel) => {
         if (error && 'reason' in error && (error.reason === 2 || error.reason === 1)) resolve('taken')
         else if (error) {
-          const message = `${this.node} opened no session: ${error.message}`
-          reject(new NodeProtocolError(this.node, { what: message, cause: error }))
+          const failureMessage = `${this.node} opened no session: ${error.message}`
+          reject(new NodeProtocolError(this.node, { what: failureMessage, cause: error }))
         } else if (isSettled()) channel.close()
         else resolve(channel)
       })
@@ -173,7 +173,7 @@ export class SshConnection {
    * @throws ForwardingRefusedError, PortClosedError, NodeTimeoutError, NodeUnreachableError, SshConnectionLostError
    */
   async forward(address: string, port: number, limits: SshWaitOptions): Promise<Duplex> {
-    const onClose = () => {
+    const onTunnelClose = () => {
       this.#forwards -= 1
       this.#usedAt = performance.now()
     }
@@ -186,47 +186,47 @@ export class SshConnection {
           else resolve(channel)
         })
       })
-      tunnel.once('close', onClose)
+      tunnel.once('close', onTunnelClose)
       return tunnel
     } catch (error) {
-      onClose()
+      onTunnelClose()
       throw error
     }
   }
 
   /** Closes the connection by destroying the socket: ending it properly could wait for minutes on a dead connection. */
-  close(reason = 'dcosctl closed the connection'): void {
-    this.#drop(reason)
+  close(closeReason = 'dcosctl closed the connection'): void {
+    this.#drop(closeReason)
     this.#client.destroy()
   }
 
   /**
-   * Waits for `start` to settle, and rejects on a timeout, an abort or a lost connection. `over()` returns true once
+   * Waits for `startOperation` to settle, and rejects on a timeout, an abort or a lost connection. `over()` returns true once
    * the wait has ended.
    */
   wait<T>(
-    operation: string,
+    operationLabel: string,
     { timeoutMs, signal }: SshWaitOptions,
-    start: (resolve: (value: T) => void, reject: (error: unknown) => void, isSettled: () => boolean) => void,
+    startOperation: (resolve: (value: T) => void, reject: (error: unknown) => void, isSettled: () => boolean) => void,
   ): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     let hasSettled = false
-    const fail = (error: unknown) => {
+    const failWait = (error: unknown) => {
       hasSettled = true
       reject(error)
     }
     const deadline = startExtendableDeadline(this, timeoutMs, error =>
-      fail(error ?? this.timeoutError(operation, timeoutMs)),
+      failWait(error ?? this.timeoutError(operationLabel, timeoutMs)),
     )
-    const calledOff = () => fail(this.abortError(operation))
-    signal?.addEventListener('abort', calledOff, { once: true })
-    const forget = this.onDrop(fail)
-    if (signal?.aborted) calledOff()
+    const onAbort = () => failWait(this.abortError(operationLabel))
+    signal?.addEventListener('abort', onAbort, { once: true })
+    const removeDropListener = this.onDrop(failWait)
+    if (signal?.aborted) onAbort()
     if (!hasSettled) {
       try {
-        start(resolve, fail, () => hasSettled)
+        startOperation(resolve, failWait, () => hasSettled)
       } catch (error) {
-        fail(
+        failWait(
           this.#dropError ??
             new SshConnectionLostError(this.node, { what: `the connection to ${this.node} was lost`, cause: error }),
         )
@@ -235,27 +235,27 @@ export class SshConnection {
     return promise.finally(() => {
       hasSettled = true
       deadline.clear()
-      signal?.removeEventListener('abort', calledOff)
-      forget()
+      signal?.removeEventListener('abort', onAbort)
+      removeDropListener()
     })
   }
 
-  timeoutError(operation: string, timeoutMs: number): NodeTimeoutError {
+  timeoutError(operationLabel: string, timeoutMs: number): NodeTimeoutError {
     return new NodeTimeoutError(this.node, {
-      what: `${operation} on ${this.node} took longer than ${timeoutMs / 1000} s`,
+      what: `${operationLabel} on ${this.node} took longer than ${timeoutMs / 1000} s`,
       state: 'The command may still be running there.',
     })
   }
 
-  abortError(operation: string): NodeOperationCancelledError {
-    return new NodeOperationCancelledError(this.node, { what: `${operation} on ${this.node} was cancelled` })
+  abortError(operationLabel: string): NodeOperationCancelledError {
+    return new NodeOperationCancelledError(this.node, { what: `${operationLabel} on ${this.node} was cancelled` })
   }
 
-  async #session(limits: SshWaitOptions): Promise<() => void> {
+  async #session(waitLimits: SshWaitOptions): Promise<() => void> {
     if (this.#sessions < maxSessions) this.#sessions += 1
     else
-      await this.wait<void>('waiting for other sessions', limits, (resolve, _reject, isOver) => {
-        this.#queue.push({ resolve, over: isOver })
+      await this.wait<void>('waiting for other sessions', waitLimits, (resolve, _reject, isSettled) => {
+        this.#queue.push({ resolve, over: isSettled })
       })
     let isReleased = false
     return () => {
@@ -274,24 +274,24 @@ export class SshConnection {
    * connect failed. sshd sends 2 for every failed connect, with strerror's text in English (OpenSSH channels.c,
    * channel_post_connecting).
    */
-  #refusal(error: Error, address: string, port: number): NodeError {
+  #refusal(error: Error, targetAddress: string, targetPort: number): NodeError {
     const reason = 'reason' in error ? error.reason : undefined
     const text = error.message.replace('(SSH) Channel open failure: ', '') || 'no reason given'
-    const details = { what: `${this.node} opened no connection to ${address}:${port}: ${text}` }
-    if (reason === 2 && text === 'Connection refused') return nothingListensError(this.node, address, port)
+    const details = { what: `${this.node} opened no connection to ${targetAddress}:${targetPort}: ${text}` }
+    if (reason === 2 && text === 'Connection refused') return nothingListensError(this.node, targetAddress, targetPort)
     return this.#dropError ?? new (reason === 1 ? ForwardingRefusedError : NodeUnreachableError)(this.node, details)
   }
 
-  #drop(reason: string): void {
+  #drop(dropReason: string): void {
     if (this.#dropError) return
     const lostError = new SshConnectionLostError(this.node, {
-      what: `the connection to ${this.node} was lost: ${reason}`,
+      what: `the connection to ${this.node} was lost: ${dropReason}`,
       state: 'Commands that were running there may or may not have finished.',
     })
     this.#dropError = lostError
     this.heartbeat.stop()
-    const callbacks = [...this.#dropListeners]
+    const dropListeners = [...this.#dropListeners]
     this.#dropListeners.clear()
-    for (const callback of callbacks) callback(lostError)
+    for (const dropListener of dropListeners) dropListener(lostError)
   }
 }

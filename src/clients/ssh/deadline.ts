@@ -3,13 +3,13 @@ import type { NodeError } from './errors.ts'
 
 export interface ExtendableDeadline {
   /** Counts bytes that were sent or received. */
-  moved(bytes: number): void
+  moved(byteCount: number): void
   clear(): void
 }
 
 interface ProbedConnection {
-  /** Returns the connection's error, or undefined if it has answered promptly since `time`. */
-  troubleSince(time: number): Promise<NodeError | undefined>
+  /** Returns the connection's error, or undefined if it has answered promptly since `sinceMs`. */
+  troubleSince(sinceMs: number): Promise<NodeError | undefined>
 }
 
 /**
@@ -30,24 +30,24 @@ export function startExtendableDeadline(
   timeoutMs: number,
   onExpire: (error?: NodeError) => void,
 ): ExtendableDeadline {
-  let startedAt = performance.now()
+  let timerStartMs = performance.now()
   let bytesMoved = 0
   let extensionCount = 0
   let isCleared = false
   const restartTimer = () => {
-    startedAt = performance.now()
+    timerStartMs = performance.now()
     timer.refresh()
   }
   const timer = setTimeout(async () => {
-    const periodStart = startedAt
-    const error = await connection.troubleSince(periodStart)
-    if (isCleared || startedAt !== periodStart) return
+    const periodStartMs = timerStartMs
+    const error = await connection.troubleSince(periodStartMs)
+    if (isCleared || timerStartMs !== periodStartMs) return
     if (error && extensionCount++ < maxExtensions) restartTimer()
     else onExpire(error)
   }, timeoutMs)
   return {
-    moved(bytes) {
-      bytesMoved += bytes
+    moved(byteCount) {
+      bytesMoved += byteCount
       if (bytesMoved < minBytesToExtendDeadline || isCleared) return
       bytesMoved = 0
       extensionCount = 0

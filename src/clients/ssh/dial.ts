@@ -46,8 +46,8 @@ const algorithmsByKeyType: Readonly<Record<string, ServerHostKeyAlgorithm[]>> = 
 }
 const hostKeyTypes: readonly string[] = Object.keys(algorithmsByKeyType)
 
-function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
-  return hostKeyTypes.filter(type => types.includes(type)).flatMap(type => algorithmsByKeyType[type] ?? [])
+function hostKeyAlgorithms(keyTypes: readonly string[]): ServerHostKeyAlgorithm[] {
+  return hostKeyTypes.filter(type => keyTypes.includes(type)).flatMap(type => algorithmsByKeyType[type] ?? [])
 }
 
 /**
@@ -77,7 +77,7 @@ export async function dialSsh(
  * Returns the error for a failed tunnel from a jump host. It is always NodeUnreachableError: a closed or silent SSH
  * port says nothing about the node's services.
  */
-function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnreachableError {
+function tunnelError(target: SshTarget, jumpHost: string, error: unknown): NodeUnreachableError {
   const reason =
     error instanceof PortClosedError
       ? 'Connection refused'
@@ -85,13 +85,13 @@ function tunnelError(target: SshTarget, jump: string, error: unknown): NodeUnrea
         ? 'no answer in time'
         : errorMessage(error).replace(/^.* opened no connection to \S+ /, '')
   // OpenSSH 7.4 also says "prohibited" where it has no route, or can't resolve the name (its serverloop.c).
-  const allow = `if ${jump} forbids it, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config`
+  const hint = `if ${jumpHost} forbids it, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config`
   return new NodeUnreachableError(target.name, {
-    what: `${describeTarget(target)} can't be reached by SSH from the jump host ${jump}: ${reason}`,
+    what: `${describeTarget(target)} can't be reached by SSH from the jump host ${jumpHost}: ${reason}`,
     state: describeStateBeforeLogin(target, 'route'),
     next: [
-      ...(error instanceof ForwardingRefusedError ? [allow] : []),
-      suggest`on ${jump}, see why:  ${buildSshTestCommand(target)}`,
+      ...(error instanceof ForwardingRefusedError ? [hint] : []),
+      suggest`on ${jumpHost}, see why:  ${buildSshTestCommand(target)}`,
     ],
   })
 }
@@ -129,26 +129,26 @@ function logIn(
   const login = new SshLogin(target)
   let refusal: NodeError | undefined
   let isSettled = false
-  const fail = (error: NodeError) => {
+  const failLogin = (error: NodeError) => {
     if (isSettled) return
     isSettled = true
-    clearTimeout(timer)
+    clearTimeout(loginTimer)
     client.destroy()
     socket.destroy()
     reject(error)
   }
-  const unreachable = (reason: string, cause?: unknown) =>
-    fail(refusal ?? unreachableError(target, socket, reason, cause))
-  const onRefused = () => fail(loginRefusedError(target, login.record))
-  const timer = setTimeout(
-    () => unreachable(`no login within ${keepalive.connectTimeoutMs / 1000} s`),
+  const failAsUnreachable = (reason: string, cause?: unknown) =>
+    failLogin(refusal ?? unreachableError(target, socket, reason, cause))
+  const onRefused = () => failLogin(loginRefusedError(target, login.record))
+  const loginTimer = setTimeout(
+    () => failAsUnreachable(`no login within ${keepalive.connectTimeoutMs / 1000} s`),
     keepalive.connectTimeoutMs,
   )
 
   client.on('ready', () => {
     if (isSettled) return client.destroy()
     isSettled = true
-    clearTimeout(timer)
+    clearTimeout(loginTimer)
     resolve(
       new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, keepalive, jump?.heartbeat)),
     )
@@ -157,35 +157,35 @@ function logIn(
     if (error.level === 'agent') login.record.attempts.push(`the agent failed (${error.message})`)
     else if (error.level === 'client-authentication') onRefused()
     else if (/too many authentication failures/i.test(error.message))
-      fail(loginRefusedError(target, login.record, true))
-    else if (/no matching host key/i.test(error.message) && target.known.length) fail(noSuchKeyTypeError(target))
-    else unreachable(error.message, error)
+      failLogin(loginRefusedError(target, login.record, true))
+    else if (/no matching host key/i.test(error.message) && target.known.length) failLogin(noSuchKeyTypeError(target))
+    else failAsUnreachable(error.message, error)
   })
-  const hungUp = () => unreachable('the server closed the connection before the login')
-  client.on('end', hungUp).on('close', hungUp)
+  const onHangUp = () => failAsUnreachable('the server closed the connection before the login')
+  client.on('end', onHangUp).on('close', onHangUp)
 
-  const keyTypes = target.known.filter(({ marker }) => marker === 'none').map(({ type }) => type)
-  const algorithms = hostKeyAlgorithms(keyTypes)
-  const methods = login.methods()
+  const knownKeyTypes = target.known.filter(({ marker }) => marker === 'none').map(({ type }) => type)
+  const keyAlgorithms = hostKeyAlgorithms(knownKeyTypes)
+  const loginMethods = login.methods()
   try {
     client.connect({
       sock: socket,
       username: target.user,
       readyTimeout: 0, // The timer above covers the login, and the TCP connect too.
-      algorithms: { cipher: ciphers, ...(algorithms.length ? { serverHostKey: algorithms } : {}) },
-      hostVerifier: (key: Buffer) => {
-        refusal = findHostKeyError(target, key)
+      algorithms: { cipher: ciphers, ...(keyAlgorithms.length ? { serverHostKey: keyAlgorithms } : {}) },
+      hostVerifier: (offeredHostKey: Buffer) => {
+        refusal = findHostKeyError(target, offeredHostKey)
         return refusal === undefined
       },
       authHandler: (_left, _partial, tryMethod) => {
-        const method = methods.next()
-        if (method.done) onRefused()
-        else tryMethod(method.value)
+        const nextMethod = loginMethods.next()
+        if (nextMethod.done) onRefused()
+        else tryMethod(nextMethod.value)
       },
     })
     login.watchAnswers(client, onRefused)
   } catch (error) {
-    unreachable(error instanceof Error ? error.message : String(error), error)
+    failAsUnreachable(error instanceof Error ? error.message : String(error), error)
   }
   return promise
 }

@@ -120,9 +120,9 @@ export class TooMuchOutputError extends NodeError {}
 export class ScriptFailedError extends NodeError {
   readonly exit: number
   readonly stderr: string
-  constructor(node: string, exit: number, stderr: string, operation: string) {
+  constructor(node: string, exit: number, stderr: string, purpose: string) {
     super(node, {
-      what: `${operation} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}`,
+      what: `${purpose} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}`,
       // dash prints "I/O error" when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
         next: [suggest`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
@@ -164,9 +164,9 @@ export function describeRunningStep(node: string, { run, part, since }: RunningS
 }
 
 /** Returns the end of a script's error output, short enough for a sentence. */
-export function formatOutputTail(text: string): string {
-  const line = joinLines(text.trim(), '; ')
-  return line.length > 400 ? `…${line.slice(-400)}` : line
+export function formatOutputTail(output: string): string {
+  const joinedOutput = joinLines(output.trim(), '; ')
+  return joinedOutput.length > 400 ? `…${joinedOutput.slice(-400)}` : joinedOutput
 }
 
 /** Returns the reason why a script failed, as a phrase to embed in a sentence. */

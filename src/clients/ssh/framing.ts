@@ -32,22 +32,22 @@ export const hasSudoPromptedTwice = (stderr: string): boolean => stderr.split(su
  * Builds the SSH command that starts the script runner on the node, with or without sudo. LC_ALL=C keeps sudo's errors
  * in English, so that we can recognize them.
  */
-export function buildRemoteScriptRunnerCommand(token: string, sudo: SudoMode): string {
-  const shell = `/bin/sh -c ${shellQuote(bootstrapScript)} dcosctl ${token}`
-  switch (sudo) {
+export function buildRemoteScriptRunnerCommand(markToken: string, sudoMode: SudoMode): string {
+  const shellCommand = `/bin/sh -c ${shellQuote(bootstrapScript)} dcosctl ${markToken}`
+  switch (sudoMode) {
     case 'none':
-      return `exec env LC_ALL=C ${shell}`
+      return `exec env LC_ALL=C ${shellCommand}`
     case 'without-password':
-      return `exec env LC_ALL=C sudo -n -- ${shell}`
+      return `exec env LC_ALL=C sudo -n -- ${shellCommand}`
     case 'with-password':
-      return `exec env LC_ALL=C sudo -S -p ${sudoPrompt} -- ${shell}`
+      return `exec env LC_ALL=C sudo -S -p ${sudoPrompt} -- ${shellCommand}`
   }
 }
 
 /** Builds the header and script that are sent once the node is ready. The script's own stdin follows them. */
-export function buildScriptPayload(token: string, script: string, args: readonly string[]): Buffer {
+export function buildScriptPayload(markToken: string, script: string, args: readonly string[]): Buffer {
   const body = Buffer.from(`set -- ${args.map(shellQuote).join(' ')}\n${script}\n`)
-  return Buffer.concat([Buffer.from(`${token} ${body.length}\n`), body])
+  return Buffer.concat([Buffer.from(`${markToken} ${body.length}\n`), body])
 }
 
 /** Extracts the script's output from the bytes on the SSH channel. */
@@ -64,26 +64,26 @@ export interface ScriptOutputParser {
 
 const nothing = Buffer.alloc(0)
 /** The length of the exit mark: a newline, the token, " exit ", three digits and a newline. */
-const exitMarkLength = (token: string): number => token.length + 11
+const exitMarkLength = (markToken: string): number => markToken.length + 11
 
 /**
- * Creates a parser for stdout (with `exitMark`) or stderr (start mark only). Everything before the start mark is
+ * Creates a parser for stdout (with `hasExitMark`) or stderr (start mark only). Everything before the start mark is
  * dropped.
  */
-export function createScriptOutputParser(token: string, exitMark: boolean): ScriptOutputParser {
+export function createScriptOutputParser(token: string, hasExitMark: boolean): ScriptOutputParser {
   const readyMark = Buffer.from(`\n${token} ready\n`)
-  const end = Buffer.from(`\n${token} exit `)
+  const exitMarkPrefix = Buffer.from(`\n${token} exit `)
   let heldBytes: Buffer = nothing
   let hasBegun = false
-  let exit: number | undefined
+  let exitCode: number | undefined
 
-  const afterStart = (bytes: Buffer): Buffer => {
-    if (!exitMark) return bytes
-    const offset = bytes.indexOf(end)
+  const takeUntilExitMark = (bytes: Buffer): Buffer => {
+    if (!hasExitMark) return bytes
+    const offset = bytes.indexOf(exitMarkPrefix)
     if (offset >= 0) {
-      const close = bytes.indexOf(0x0a, offset + end.length)
-      if (close >= 0) {
-        exit = Number(bytes.toString('latin1', offset + end.length, close))
+      const newlineOffset = bytes.indexOf(0x0a, offset + exitMarkPrefix.length)
+      if (newlineOffset >= 0) {
+        exitCode = Number(bytes.toString('latin1', offset + exitMarkPrefix.length, newlineOffset))
         return bytes.subarray(0, offset)
       }
       // A malicious node that knows the token could make us buffer without end.
@@ -98,20 +98,20 @@ export function createScriptOutputParser(token: string, exitMark: boolean): Scri
 
   return {
     take(chunk) {
-      if (exit !== undefined) return nothing
+      if (exitCode !== undefined) return nothing
       const bytes = heldBytes.length ? Buffer.concat([heldBytes, chunk]) : chunk
       heldBytes = nothing
-      if (hasBegun) return afterStart(bytes)
+      if (hasBegun) return takeUntilExitMark(bytes)
       const offset = bytes.indexOf(readyMark)
       if (offset >= 0) {
         hasBegun = true
-        return afterStart(bytes.subarray(offset + readyMark.length))
+        return takeUntilExitMark(bytes.subarray(offset + readyMark.length))
       }
       heldBytes = bytes.subarray(Math.max(0, bytes.length - readyMark.length + 1))
       return nothing
     },
     rest() {
-      const remainder = hasBegun && exit === undefined ? heldBytes : nothing
+      const remainder = hasBegun && exitCode === undefined ? heldBytes : nothing
       heldBytes = nothing
       return remainder
     },
@@ -119,7 +119,7 @@ export function createScriptOutputParser(token: string, exitMark: boolean): Scri
       return hasBegun
     },
     get exit() {
-      return exit
+      return exitCode
     },
   }
 }

@@ -54,13 +54,13 @@ export class Heartbeat {
 
   start(onSilence: (reason: string) => void): void {
     const { keepaliveIntervalMs, keepaliveMisses } = this.#keepalive
-    const look = async () => {
+    const check = async () => {
       if (performance.now() - this.#heardAt >= keepaliveIntervalMs && (await this.#staysSilent()))
         onSilence(`Keepalive timeout: nothing received for ${(keepaliveIntervalMs * (keepaliveMisses + 1)) / 1000} s`)
       else if (!this.#isStopped)
-        this.#timer = setTimeout(look, Math.max(1, this.#heardAt + keepaliveIntervalMs - performance.now())).unref()
+        this.#timer = setTimeout(check, Math.max(1, this.#heardAt + keepaliveIntervalMs - performance.now())).unref()
     }
-    void look()
+    void check()
   }
 
   stop(): void {
@@ -73,10 +73,10 @@ export class Heartbeat {
   roundTrip(): Promise<void> {
     if (this.#isStopped) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
-    const sentAt = performance.now()
+    const pingSentMs = performance.now()
     const onAnswer = () => {
       this.#pendingPings.delete(onAnswer)
-      if (performance.now() - sentAt > this.#keepalive.keepaliveIntervalMs * lagShare)
+      if (performance.now() - pingSentMs > this.#keepalive.keepaliveIntervalMs * lagShare)
         this.#laggedAt = performance.now()
       resolve()
     }
@@ -90,9 +90,9 @@ export class Heartbeat {
     return promise
   }
 
-  /** True if a round trip was slow since `time`, which is a value of `performance.now()`. */
-  hasLaggedSince(time: number): boolean {
-    return this.#laggedAt >= time
+  /** True if a round trip was slow since `sinceMs`, which is a value of `performance.now()`. */
+  hasLaggedSince(sinceMs: number): boolean {
+    return this.#laggedAt >= sinceMs
   }
 
   /**
@@ -101,12 +101,12 @@ export class Heartbeat {
    * first.
    */
   async #staysSilent(): Promise<boolean> {
-    const heardAt = this.#heardAt
-    const isSilent = () => this.#heardAt === heardAt && !this.#isStopped
+    const lastHeardMs = this.#heardAt
+    const isSilent = () => this.#heardAt === lastHeardMs && !this.#isStopped
     const answered = this.roundTrip()
     await this.#carrier?.roundTrip()
     // Wait once per allowed miss, so that a pause of this process counts as only one miss.
-    for (let miss = 0; miss < this.#keepalive.keepaliveMisses && isSilent(); miss++)
+    for (let missCount = 0; missCount < this.#keepalive.keepaliveMisses && isSilent(); missCount++)
       await Promise.race([answered, new Promise(done => setTimeout(done, this.#keepalive.keepaliveIntervalMs).unref())])
     if (isSilent()) await this.#carrier?.roundTrip()
     // Node runs timers before it reads sockets, so let pending data arrive first.

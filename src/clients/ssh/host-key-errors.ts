@@ -15,23 +15,23 @@ import { describeStateBeforeLogin, describeTarget, type SshTarget } from './targ
 
 /** Returns the error for a key that known_hosts does not confirm, or undefined if it does. */
 export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | undefined {
-  const keyText = `${getSshKeyType(key.toString('base64'))} ${sshKeyFingerprint(key)}`
+  const keyDescription = `${getSshKeyType(key.toString('base64'))} ${sshKeyFingerprint(key)}`
   const verdict = verifyHostKey(target.known, key)
-  const name = formatKnownHostsName(target.host, target.port)
+  const knownHostsName = formatKnownHostsName(target.host, target.port)
   const state = describeStateBeforeLogin(target, 'host key')
   switch (verdict.kind) {
     case 'known':
       return undefined
     case 'unknown': {
       const offeredKey = { ...target.knownAs, key, file: target.knownHostsFile, oldIn: [] }
-      const authority = target.known.find(({ marker }) => marker === 'cert-authority')
-      if (authority)
+      const authorityEntry = target.known.find(({ marker }) => marker === 'cert-authority')
+      if (authorityEntry)
         return new HostKeyUnknownError(target.name, offeredKey, {
-          what: `${authority.where} trusts ${describeTarget(target)} by @cert-authority, which dcosctl does not support; it shows ${keyText}`,
+          what: `${authorityEntry.where} trusts ${describeTarget(target)} by @cert-authority, which dcosctl does not support; it shows ${keyDescription}`,
           next: trustKey(target, key),
         })
       return new HostKeyUnknownError(target.name, offeredKey, {
-        what: `no key of ${describeTarget(target)} is in ${target.knownHostsFile}; it shows ${keyText}`,
+        what: `no key of ${describeTarget(target)} is in ${target.knownHostsFile}; it shows ${keyDescription}`,
         state,
         next: trustKey(target, key),
       })
@@ -39,14 +39,14 @@ export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | un
     case 'changed':
       return hostKeyChangedError(
         target,
-        `it shows ${keyText}, known ${verdict.knownKeys.length === 1 ? 'is' : 'are'} ${listKeys(verdict.knownKeys)}`,
+        `it shows ${keyDescription}, known ${verdict.knownKeys.length === 1 ? 'is' : 'are'} ${listKeys(verdict.knownKeys)}`,
         key,
       )
     case 'revoked':
       return new HostKeyChangedError(target.name, {
-        what: `${describeTarget(target)} shows ${keyText}, which ${verdict.by.where} revokes`,
+        what: `${describeTarget(target)} shows ${keyDescription}, which ${verdict.by.where} revokes`,
         state,
-        next: [`first find out which machine answers at ${name}`],
+        next: [`first find out which machine answers at ${knownHostsName}`],
       })
   }
 }
@@ -55,17 +55,17 @@ export function noSuchKeyTypeError(target: SshTarget): HostKeyChangedError {
   return hostKeyChangedError(target, `it has no key of a type we know: ${listKeys(target.known)}`)
 }
 
-function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): HostKeyChangedError {
+function hostKeyChangedError(target: SshTarget, changeText: string, key?: Buffer): HostKeyChangedError {
   const { name } = target
   const { host, port } = target.knownAs
   const oldIn = [
     ...new Set(target.known.filter(({ marker }) => marker === 'none').map(({ where }) => where.replace(/:\d+$/, ''))),
   ]
   const [file = target.knownHostsFile] = oldIn
-  const [nothingWasRun, ...notes] = describeStateBeforeLogin(target, 'host key')
-  const details = {
-    what: `the host key of ${describeTarget(target)} changed: ${how}`,
-    state: [`It may be another machine, a reinstalled one, or an attack. ${nothingWasRun}`, ...notes],
+  const [nothingRanText, ...configNotes] = describeStateBeforeLogin(target, 'host key')
+  const errorDetails = {
+    what: `the host key of ${describeTarget(target)} changed: ${changeText}`,
+    state: [`It may be another machine, a reinstalled one, or an attack. ${nothingRanText}`, ...configNotes],
     next: [
       ...(key
         ? [suggest`if the node was reinstalled, compare its key and replace it:  dcosctl node trust ${name}`]
@@ -78,30 +78,30 @@ function hostKeyChangedError(target: SshTarget, how: string, key?: Buffer): Host
           )),
     ],
   }
-  return new HostKeyChangedError(name, details, key && { host, port, key, file, oldIn })
+  return new HostKeyChangedError(name, errorDetails, key && { host, port, key, file, oldIn })
 }
 
 export const suggestRemovingHostKey = (
-  name: string,
+  nodeName: string,
   { host, port, file }: Pick<HostKeyToTrust, 'host' | 'port' | 'file'>,
 ): readonly Suggestion[] => [
-  suggest`on ${name}, read its keys:  ${showHostKeysCommand}`,
+  suggest`on ${nodeName}, read its keys:  ${showHostKeysCommand}`,
   suggest`if they have changed, remove the old one and try again:  ssh-keygen -R ${formatKnownHostsName(host, port)} -f ${expandTilde(file)}`,
 ]
 
-function listKeys(keys: readonly KnownHostKey[]): string {
+function listKeys(knownKeys: readonly KnownHostKey[]): string {
   return [
     ...new Set(
-      keys.map(({ type, key, where: at }) => `${type} ${sshKeyFingerprint(Buffer.from(key, 'base64'))} (${at})`),
+      knownKeys.map(({ type, key, where: at }) => `${type} ${sshKeyFingerprint(Buffer.from(key, 'base64'))} (${at})`),
     ),
   ].join(', ')
 }
 
 function trustKey({ name, knownAs: { host, port }, knownHostsFile }: SshTarget, key: Buffer): readonly Suggestion[] {
-  const wire = key.toString('base64')
-  const line = `${formatKnownHostsName(host, port)} ${getSshKeyType(wire)} ${wire}`
+  const base64Key = key.toString('base64')
+  const knownHostsLine = `${formatKnownHostsName(host, port)} ${getSshKeyType(base64Key)} ${base64Key}`
   return [
     suggest`on ${name}, compare that with its own keys:  ${showHostKeysCommand}`,
-    suggest`then, if it is one of them, trust it:  echo ${line} >>${expandTilde(knownHostsFile)}`,
+    suggest`then, if it is one of them, trust it:  echo ${knownHostsLine} >>${expandTilde(knownHostsFile)}`,
   ]
 }

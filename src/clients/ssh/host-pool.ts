@@ -69,16 +69,16 @@ class SharedHosts implements HostPool {
 
   constructor(options: HostPoolOptions) {
     this.#options = options
-    this.#nodes = new Map(options.nodes.map(node => [node.name, node]))
+    this.#nodes = new Map(options.nodes.map(nodeAddress => [nodeAddress.name, nodeAddress]))
   }
 
-  async host(name: string, rootScripts = 0): Promise<Host> {
-    const node = this.#nodes.get(name)
-    if (!node) throw new UnsupportedSshSettingError(name, { what: `there is no node ${name} in the inventory` })
+  async host(nodeName: string, rootScriptCount = 0): Promise<Host> {
+    const node = this.#nodes.get(nodeName)
+    if (!node) throw new UnsupportedSshSettingError(nodeName, { what: `there is no node ${nodeName} in the inventory` })
     const { host, line: connection } = await this.#shared(
       this.#hostByKey,
-      name,
-      () => this.#reach(node, rootScripts),
+      nodeName,
+      () => this.#reach(node, rootScriptCount),
       reachedHost => reachedHost.line,
     )
     connection.markUsed()
@@ -92,23 +92,23 @@ class SharedHosts implements HostPool {
     for (const connection of this.#connections) connection.close()
   }
 
-  async #reach(node: NodeSshAddress, rootScripts: number): Promise<PooledHost> {
-    const relays = this.#relays.get(node.name) ?? new TcpRelayPool(async () => (await this.#login(node)).line)
-    this.#relays.set(node.name, relays)
-    const { line: connection, password } = await this.#login(node, rootScripts)
-    const sudo = { isOff: this.#options.isSudoOff, password }
-    return { line: connection, host: new ConnectedHost(node.name, node.address, connection, relays, sudo) }
+  async #reach(node: NodeSshAddress, rootScriptCount: number): Promise<PooledHost> {
+    const relayPool = this.#relays.get(node.name) ?? new TcpRelayPool(async () => (await this.#login(node)).line)
+    this.#relays.set(node.name, relayPool)
+    const { line: connection, password } = await this.#login(node, rootScriptCount)
+    const sudoSettings = { isOff: this.#options.isSudoOff, password }
+    return { line: connection, host: new ConnectedHost(node.name, node.address, connection, relayPool, sudoSettings) }
   }
 
   /** Logs in, checks that this is the right node, and returns the connection and the sudo password. */
-  async #login(node: NodeSshAddress, rootScripts = 0) {
+  async #login(node: NodeSshAddress, rootScriptCount = 0) {
     const route = await resolveSshRoute(node, this.#options.ssh, this.#files)
     const connection = await this.#dialAlong(route)
     try {
       const identityCheck = this.#options.afterLogin(
         new ConnectedHost(node.name, node.address, connection, undefined, { isOff: this.#options.isSudoOff }),
       )
-      if (!this.#options.sudoPassword && !this.#options.isSudoOff) openSshSessionsInAdvance(connection, rootScripts)
+      if (!this.#options.sudoPassword && !this.#options.isSudoOff) openSshSessionsInAdvance(connection, rootScriptCount)
       await identityCheck
       return { line: connection, password: await this.#options.sudoPassword?.() }
     } catch (error) {
@@ -118,12 +118,12 @@ class SharedHosts implements HostPool {
   }
 
   async #dialAlong(route: readonly SshTarget[]): Promise<SshConnection> {
-    const [lastHop, ...jumps] = route.toReversed()
+    const [lastHop, ...reversedJumps] = route.toReversed()
     if (!lastHop) throw new Error('a way to a node has at least the node itself')
-    const [jump] = jumps
-    if (!jump) return this.#dial(lastHop, undefined)
-    const jumpRoute = jumps.toReversed()
-    const key = jumpRoute
+    const [lastJump] = reversedJumps
+    if (!lastJump) return this.#dial(lastHop, undefined)
+    const jumpRoute = reversedJumps.toReversed()
+    const jumpRouteKey = jumpRoute
       .map(
         ({ alias, user, host, port, proxyCommand }) =>
           `${user}@${host}:${port}${proxyCommand ? ` (${proxyCommand.location} for ${alias})` : ''}`,
@@ -131,21 +131,21 @@ class SharedHosts implements HostPool {
       .join(',')
     const jumpConnection = await this.#shared(
       this.#jumps,
-      key,
+      jumpRouteKey,
       () => this.#dialAlong(jumpRoute),
       connection => connection,
     )
     return this.#dial(lastHop, jumpConnection)
   }
 
-  async #dial(target: SshTarget, jump: SshConnection | undefined): Promise<SshConnection> {
+  async #dial(target: SshTarget, jumpConnection: SshConnection | undefined): Promise<SshConnection> {
     const { name, user, host, port, proxyCommand, notes } = target
     for (const { concern, text } of notes) if (concern === 'always') warnOnce(text)
-    const viaText = jump?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.location}`)
+    const viaText = jumpConnection?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.location}`)
     const purpose = `${user}@${host}:${port}${viaText ? ` via ${viaText}` : ''}`
     return this.#watched(
       await runAndLogOperation({ kind: 'login', node: name, purpose }, () =>
-        dialSsh(target, this.#options.pulse, jump),
+        dialSsh(target, this.#options.pulse, jumpConnection),
       ),
     )
   }
@@ -159,9 +159,9 @@ class SharedHosts implements HostPool {
     }
     const closeIdleAfterMs = this.#options.closeIdleAfterMs ?? 60_000
     const closeIdle = () => {
-      for (const candidate of this.#connections) {
-        if (!candidate.dropped && candidate.idleMs >= closeIdleAfterMs) candidate.close()
-        if (candidate.dropped) this.#connections.delete(candidate)
+      for (const pooledConnection of this.#connections) {
+        if (!pooledConnection.dropped && pooledConnection.idleMs >= closeIdleAfterMs) pooledConnection.close()
+        if (pooledConnection.dropped) this.#connections.delete(pooledConnection)
       }
     }
     this.#sweepTimer ??= setInterval(closeIdle, closeIdleAfterMs / 2).unref()
@@ -175,25 +175,25 @@ class SharedHosts implements HostPool {
   async #shared<T>(
     cache: Map<string, Promise<T>>,
     key: string,
-    create: () => Promise<T>,
-    lineOf: (value: T) => SshConnection,
+    createEntry: () => Promise<T>,
+    getConnection: (cachedValue: T) => SshConnection,
   ): Promise<T> {
     if (this.#isClosed) throw new UnsupportedSshSettingError(key, { what: 'the connections to the nodes were closed' })
     const cachedEntry = cache.get(key)
     if (cachedEntry) {
-      const value = await cachedEntry
-      if (!lineOf(value).dropped) return value
+      const cachedValue = await cachedEntry
+      if (!getConnection(cachedValue).dropped) return cachedValue
       if (cache.get(key) === cachedEntry) cache.delete(key)
-      return this.#shared(cache, key, create, lineOf)
+      return this.#shared(cache, key, createEntry, getConnection)
     }
-    const newEntry = create()
+    const newEntry = createEntry()
     cache.set(key, newEntry)
     try {
       return await newEntry
     } catch (error) {
-      const forget = () => cache.get(key) === newEntry && cache.delete(key)
-      if (error instanceof LoginRefusedError) setTimeout(forget, rememberRefusalMs).unref()
-      else forget()
+      const evictEntry = () => cache.get(key) === newEntry && cache.delete(key)
+      if (error instanceof LoginRefusedError) setTimeout(evictEntry, rememberRefusalMs).unref()
+      else evictEntry()
       throw error
     }
   }

@@ -75,24 +75,24 @@ export interface Host {
   /** The address on which Mesos and ZooKeeper listen, as printed by the node's `detect_ip`. */
   readonly address: string
   /** Runs a POSIX sh script, without a pty. `ps` does not show script, arguments or stdin. */
-  run(script: string, options: RunScriptOptions): Promise<ScriptResult>
+  run(script: string, runOptions: RunScriptOptions): Promise<ScriptResult>
   /**
    * Streams a script's exact stdout, without what the login prints (`.bashrc`, motd, sudo's lecture). The stream ends
    * only after exit 0. Otherwise it is destroyed with an error (`ScriptFailedError`, `SshConnectionLostError`, …).
    */
-  stream(script: string, options: StreamScriptOptions): Promise<Readable>
+  stream(script: string, streamOptions: StreamScriptOptions): Promise<Readable>
   /**
    * Connects a script's stdin and stdout to a stream, to relay a protocol. The stream ends when the script does, whatever
    * its exit code. Destroying it closes the script's stdin.
    */
-  converse(script: string, options: Omit<StreamScriptOptions, 'signal'>): Promise<Duplex>
+  converse(script: string, streamOptions: Omit<StreamScriptOptions, 'signal'>): Promise<Duplex>
   /**
    * Opens a TCP connection from the node to `address:port`. Wrap its use in `withSshFailureDetection`.
    * @throws PortClosedError; ForwardingRefusedError if sshd does not forward and there is no bash
    */
   connect(
     port: number,
-    options: {
+    connectOptions: {
       readonly timeoutMs: number
       /** Connects to the node's 127.0.0.1 instead of its address. */
       readonly loopback?: boolean
@@ -101,16 +101,16 @@ export interface Host {
   /** Sends an HTTP request through `connect`. Never follows redirects. */
   http(request: HttpRequest): Promise<ServiceResponse>
   /** Writes a file atomically. `mode` holds its permission bits, such as 0o600. */
-  put(path: string, bytes: Uint8Array, options: { readonly runAs: RunAs; readonly mode: number }): Promise<void>
+  put(remotePath: string, bytes: Uint8Array, options: { readonly runAs: RunAs; readonly mode: number }): Promise<void>
 }
 
 /** A pool with one shared connection per node. After a connection drops, the next call reconnects. */
 export interface HostPool {
   /**
    * Returns the connected node. Errors from connecting or from `afterLogin` are thrown, and the next call tries again.
-   * @param rootScripts the number of root scripts that the caller will run next; if this call logs in, their shells
+   * @param rootScriptCount the number of root scripts that the caller will run next; if this call logs in, their shells
    * start during `afterLogin`
    */
-  host(name: string, rootScripts?: number): Promise<Host>
+  host(nodeName: string, rootScriptCount?: number): Promise<Host>
   close(): Promise<void>
 }

@@ -23,25 +23,25 @@ interface Where {
 export function sendHttpOverTunnel(
   target: Where,
   options: HttpRequest,
-  connection: Duplex,
-  line: Pick<SshConnection, 'troubleSince' | 'onDrop'>,
+  tunnel: Duplex,
+  sshConnection: Pick<SshConnection, 'troubleSince' | 'onDrop'>,
 ): Promise<ServiceResponse> {
   const { promise, resolve, reject } = Promise.withResolvers<ServiceResponse>()
   const maxBytes = options.maxBytes ?? defaultMaxBytes
-  const requestText = describe(target, options)
+  const requestLabel = describe(target, options)
   const timeoutError = () =>
-    new NodeTimeoutError(target.node, { what: `${requestText} was not answered within ${options.timeoutMs / 1000} s` })
-  const deadline = startExtendableDeadline(line, options.timeoutMs, error => reject(error ?? timeoutError()))
+    new NodeTimeoutError(target.node, { what: `${requestLabel} was not answered within ${options.timeoutMs / 1000} s` })
+  const deadline = startExtendableDeadline(sshConnection, options.timeoutMs, error => reject(error ?? timeoutError()))
   // Fail if SSH drops. Otherwise a response without a length would look complete.
-  const forget = line.onDrop(reject)
+  const removeDropListener = sshConnection.onDrop(reject)
   const onError = (error: Error) => {
     // Node's HTTP parser uses codes that begin with HPE_; in all other cases the service went away.
     const Kind = 'code' in error && String(error.code).startsWith('HPE_') ? NodeProtocolError : SshConnectionLostError
-    reject(new Kind(target.node, { what: `${requestText} broke off`, cause: error }))
+    reject(new Kind(target.node, { what: `${requestLabel} broke off`, cause: error }))
   }
 
   const clientRequest = request({
-    createConnection: () => connection,
+    createConnection: () => tunnel,
     host: target.address,
     port: options.port,
     method: options.method ?? 'GET',
@@ -52,16 +52,16 @@ export function sendHttpOverTunnel(
       ...(options.body === undefined ? {} : { 'content-length': Buffer.byteLength(options.body) }),
     },
   })
-  connection.on('error', onError)
+  tunnel.on('error', onError)
   clientRequest.on('error', onError)
   clientRequest.on('response', response => {
     const chunks: Buffer[] = []
-    let size = 0
+    let bodyByteCount = 0
     response.on('data', (chunk: Buffer) => {
       chunks.push(chunk)
-      size += chunk.length
+      bodyByteCount += chunk.length
       deadline.moved(chunk.length)
-      if (size > maxBytes) reject(tooMuch(target.node, requestText, maxBytes))
+      if (bodyByteCount > maxBytes) reject(tooMuch(target.node, requestLabel, maxBytes))
     })
     response.on('error', onError)
     response.on('end', () => {
@@ -72,23 +72,23 @@ export function sendHttpOverTunnel(
   clientRequest.end(options.body)
   return promise.finally(() => {
     deadline.clear()
-    forget()
+    removeDropListener()
     clientRequest.destroy()
-    connection.destroy()
+    tunnel.destroy()
   })
 }
 
 function joined(headers: Readonly<Record<string, string | readonly string[] | undefined>>): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(headers).map(([name, value]) => [
-      name,
-      typeof value === 'string' ? value : (value ?? []).join(', '),
+    Object.entries(headers).map(([headerName, headerValue]) => [
+      headerName,
+      typeof headerValue === 'string' ? headerValue : (headerValue ?? []).join(', '),
     ]),
   )
 }
 
-function tooMuch(node: string, requestText: string, maxBytes: number): TooMuchOutputError {
-  return new TooMuchOutputError(node, { what: `${requestText} answered with more than ${maxBytes} bytes` })
+function tooMuch(node: string, requestLabel: string, maxBytes: number): TooMuchOutputError {
+  return new TooMuchOutputError(node, { what: `${requestLabel} answered with more than ${maxBytes} bytes` })
 }
 
 /** Describes the request for messages. The query is left out, because it may contain credentials. */

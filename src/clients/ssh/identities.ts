@@ -24,7 +24,7 @@ export interface SshIdentity {
 
 /** The key files that ssh also tries by default. Those of security keys are read only to explain a refused login. */
 export const defaultIdentityFiles: readonly string[] = ['ed25519', 'ecdsa', 'rsa', 'ed25519_sk', 'ecdsa_sk'].map(
-  type => `~/.ssh/id_${type}`,
+  keyType => `~/.ssh/id_${keyType}`,
 )
 
 export const isCertificateType = (keyType: string): boolean => keyType.endsWith('-cert-v01@openssh.com')
@@ -36,39 +36,39 @@ export function expandTilde(path: string): string {
 
 /** Reads an SSH key file. Does not throw for an encrypted or missing key, since the agent may have it. */
 export async function readSshIdentity(file: string): Promise<SshIdentity> {
-  const path = expandTilde(file)
-  const certificateFile = existsSync(`${path}-cert.pub`) ? `${file}-cert.pub` : undefined
-  const baseIdentity = { file, certificateFile, publicKey: await readPublicKey(`${path}.pub`) }
-  let bytes: Buffer
+  const expandedPath = expandTilde(file)
+  const certificateFile = existsSync(`${expandedPath}-cert.pub`) ? `${file}-cert.pub` : undefined
+  const baseIdentity = { file, certificateFile, publicKey: await readPublicKey(`${expandedPath}.pub`) }
+  let keyBytes: Buffer
   try {
-    bytes = await readFile(path)
+    keyBytes = await readFile(expandedPath)
   } catch (error) {
     return { ...baseIdentity, unusable: `${file} cannot be read (${codeOf(error)})` }
   }
-  const text = bytes.toString()
-  if (isCertificateType(text.split(' ', 1)[0] ?? ''))
+  const keyText = keyBytes.toString()
+  if (isCertificateType(keyText.split(' ', 1)[0] ?? ''))
     return { file, certificateFile: file, unusable: `${file} is not a key` }
-  const key: ParsedKey | Error = ssh2.utils.parseKey(convertPkcs8(text) ?? bytes)
+  const key: ParsedKey | Error = ssh2.utils.parseKey(convertPkcs8(keyText) ?? keyBytes)
   if (!(key instanceof Error)) {
     const publicKey = key.getPublicSSH().toString('base64')
     if (key.isPrivateKey()) return { ...baseIdentity, key, publicKey }
     return { ...baseIdentity, publicKey, unusable: `${file} is a public key; its private half must be in the agent` }
   }
-  const publicKey = baseIdentity.publicKey ?? findPublicKeyInPrivateKeyFile(text)?.toString('base64')
+  const publicKey = baseIdentity.publicKey ?? findPublicKeyInPrivateKeyFile(keyText)?.toString('base64')
   const unusable = (reason: string): SshIdentity => ({ ...baseIdentity, publicKey, unusable: `${file} ${reason}` })
-  const quoted = shellQuoteIfNeeded(path)
+  const quoted = shellQuoteIfNeeded(expandedPath)
   if (isSecurityKeyType(getSshKeyType(publicKey ?? '')))
     return unusable('is a FIDO security key, which dcosctl does not support')
-  if (/encrypted|passphrase/i.test(key.message) || text.includes('-----BEGIN ENCRYPTED PRIVATE KEY-----'))
+  if (/encrypted|passphrase/i.test(key.message) || keyText.includes('-----BEGIN ENCRYPTED PRIVATE KEY-----'))
     return { ...unusable(`is encrypted: load it into an agent with \`ssh-add ${quoted}\``), isEncrypted: true }
   return unusable(`cannot be parsed (${key.message}): if ssh reads it, convert it with \`ssh-keygen -p -f ${quoted}\``)
 }
 
 /** Converts an RSA or ECDSA key in PKCS#8, as OpenSSL 3 and cloud consoles write it, to the PEM that ssh2 reads. */
-function convertPkcs8(text: string): string | undefined {
-  if (!text.includes('-----BEGIN PRIVATE KEY-----')) return undefined
+function convertPkcs8(keyText: string): string | undefined {
+  if (!keyText.includes('-----BEGIN PRIVATE KEY-----')) return undefined
   try {
-    const key = createPrivateKey(text)
+    const key = createPrivateKey(keyText)
     return key.export({ type: key.asymmetricKeyType === 'rsa' ? 'pkcs1' : 'sec1', format: 'pem' }).toString()
   } catch {
     return undefined

@@ -48,11 +48,11 @@ export function findKnownHostKeys(known: readonly KnownHostKey[], host: string, 
 
 /** Compares the key that a host presented (`offeredKey`, in wire format) with its known_hosts entries. */
 export function verifyHostKey(knownKeys: readonly KnownHostKey[], offeredKey: Buffer): HostKeyVerdict {
-  const key = offeredKey.toString('base64')
-  const revokedEntry = knownKeys.find(line => line.marker === 'revoked' && line.key === key)
+  const offeredBase64 = offeredKey.toString('base64')
+  const revokedEntry = knownKeys.find(knownKey => knownKey.marker === 'revoked' && knownKey.key === offeredBase64)
   if (revokedEntry) return { kind: 'revoked', by: revokedEntry }
   const plainEntries = knownKeys.filter(({ marker }) => marker === 'none')
-  if (plainEntries.some(line => line.key === key)) return { kind: 'known' }
+  if (plainEntries.some(knownKey => knownKey.key === offeredBase64)) return { kind: 'known' }
   return plainEntries.length ? { kind: 'changed', knownKeys: plainEntries } : { kind: 'unknown' }
 }
 
@@ -70,21 +70,21 @@ export function formatKnownHostsName(host: string, port: number): string {
  */
 export function formatKnownHostsLine(host: string, port: number, key: Buffer): string {
   if (!/^[\w.:-]+$/.test(host)) throw new OperationError(`${JSON.stringify(host)} is not the name of a host`)
-  const base64 = key.toString('base64')
-  return `${formatKnownHostsName(host, port)} ${getSshKeyType(base64)} ${base64}\n`
+  const base64Key = key.toString('base64')
+  return `${formatKnownHostsName(host, port)} ${getSshKeyType(base64Key)} ${base64Key}\n`
 }
 
 /** Returns the type stored in the key itself (RFC 4253, 6.6), or '' if it is not a key. */
-export function getSshKeyType(base64: string): string {
-  const bytes = Buffer.from(base64, 'base64')
-  if (bytes.length < 4) return ''
-  const length = bytes.readUInt32BE(0)
-  return length <= bytes.length - 4 ? bytes.toString('latin1', 4, 4 + length) : ''
+export function getSshKeyType(base64Key: string): string {
+  const keyBytes = Buffer.from(base64Key, 'base64')
+  if (keyBytes.length < 4) return ''
+  const typeLength = keyBytes.readUInt32BE(0)
+  return typeLength <= keyBytes.length - 4 ? keyBytes.toString('latin1', 4, 4 + typeLength) : ''
 }
 
 /** Matches a hashed name, `|1|salt|hmac`: the HMAC-SHA1 of the name with the salt as key. */
-function hashedMatch(hosts: string, name: string): boolean {
-  const [, magic, salt, hash] = hosts.split('|')
+function hashedMatch(hashedName: string, knownHostsName: string): boolean {
+  const [, magic, salt, hash] = hashedName.split('|')
   if (magic !== '1' || !salt || !hash) return false
-  return createHmac('sha1', Buffer.from(salt, 'base64')).update(name).digest('base64') === hash
+  return createHmac('sha1', Buffer.from(salt, 'base64')).update(knownHostsName).digest('base64') === hash
 }

@@ -13,8 +13,8 @@ interface Explanation {
 }
 
 /** @param hasHungUp true if the server ended the login because of too many refused keys */
-export function loginRefusedError(target: SshTarget, record: LoginRecord, hasHungUp = false): LoginRefusedError {
-  const { why, next } = explainOtherMethod(target, record) ?? explainRefusedKeys(target, record, hasHungUp)
+export function loginRefusedError(target: SshTarget, loginRecord: LoginRecord, hasHungUp = false): LoginRefusedError {
+  const { why, next } = explainOtherMethod(target, loginRecord) ?? explainRefusedKeys(target, loginRecord, hasHungUp)
   return new LoginRefusedError(target.name, {
     what: `${describeTarget(target)} ${why}`,
     state: describeStateBeforeLogin(target, 'login'),
@@ -35,64 +35,64 @@ function explainOtherMethod(target: SshTarget, { isKeyAccepted, wantedMethods }:
       .filter(method => /^[\w@.-]{1,64}$/.test(method))
       .slice(0, 9)
       .join(' or ') || 'another method'
-  const start = isKeyAccepted ? `accepts your key for ${user}, but also` : `takes no key for ${user}, but`
-  const settings = isKeyAccepted ? '' : '`PubkeyAuthentication yes` and '
+  const reasonPrefix = isKeyAccepted ? `accepts your key for ${user}, but also` : `takes no key for ${user}, but`
+  const pubkeySettingText = isKeyAccepted ? '' : '`PubkeyAuthentication yes` and '
   return {
-    why: `${start} wants ${methodsText}, which dcosctl can't give`,
+    why: `${reasonPrefix} wants ${methodsText}, which dcosctl can't give`,
     next: [
-      `have a key alone allowed for one user on ${name}: ${settings}\`AuthenticationMethods publickey\` under \`Match User\` in its sshd_config`,
+      `have a key alone allowed for one user on ${name}: ${pubkeySettingText}\`AuthenticationMethods publickey\` under \`Match User\` in its sshd_config`,
       ...suggestSharedSsh(target),
     ],
   }
 }
 
-function explainRefusedKeys(target: SshTarget, record: LoginRecord, hasHungUp: boolean): Explanation {
+function explainRefusedKeys(target: SshTarget, loginRecord: LoginRecord, hasHungUp: boolean): Explanation {
   const { name, user } = target
-  const certificate = findCertificate(target, record)
-  const reasons = [
-    ...record.attempts,
+  const certificate = findCertificate(target, loginRecord)
+  const reasonsText = [
+    ...loginRecord.attempts,
     ...(certificate ? [`dcosctl does not support SSH certificates, such as the one in ${certificate}`] : []),
   ].join('; ')
-  const findKey = suggest`find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
+  const findKeyHint = suggest`find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
   // Adding the bare key to authorized_keys would bypass the site's certificate authority.
-  const plainKey = [
+  const plainKeyHints = [
     `ask whoever runs ${name} to allow a plain key for dcosctl, and name it in ssh.identities`,
     ...suggestSharedSsh(target),
   ]
   if (hasHungUp)
     return {
-      why: `hung up after ${record.refusedKeys + 1} keys for ${user} (its MaxAuthTries): ${reasons}`,
-      next: [prefixSuggestion('offer the right key first: ', findKey), ...(certificate ? plainKey : [])],
+      why: `hung up after ${loginRecord.refusedKeys + 1} keys for ${user} (its MaxAuthTries): ${reasonsText}`,
+      next: [prefixSuggestion('offer the right key first: ', findKeyHint), ...(certificate ? plainKeyHints : [])],
     }
-  const keyHints = certificate ? plainKey : suggestAuthorizedKey(target)
+  const keyHints = certificate ? plainKeyHints : suggestAuthorizedKey(target)
   return {
-    why: `accepts none of your keys for ${user}: ${reasons || 'there was no key to offer'}`,
-    next: [...keyHints, keyHints.length > 0 ? prefixSuggestion('or ', findKey) : findKey],
+    why: `accepts none of your keys for ${user}: ${reasonsText || 'there was no key to offer'}`,
+    next: [...keyHints, keyHints.length > 0 ? prefixSuggestion('or ', findKeyHint) : findKeyHint],
   }
 }
 
 /** Returns where a certificate is that ssh would have offered. */
-function findCertificate({ identities, certificateFile }: SshTarget, record: LoginRecord): string | undefined {
-  const identityCert = identities.find(identity => identity.certificateFile)?.certificateFile
-  return certificateFile ?? identityCert ?? (record.hasAgentCertificate ? 'the agent' : undefined)
+function findCertificate({ identities, certificateFile }: SshTarget, loginRecord: LoginRecord): string | undefined {
+  const certificatePath = identities.find(identity => identity.certificateFile)?.certificateFile
+  return certificateFile ?? certificatePath ?? (loginRecord.hasAgentCertificate ? 'the agent' : undefined)
 }
 
 /** On a jump host, dcosctl needs only tunnels. A connection of the real ssh can carry them, however that logged in. */
 function suggestSharedSsh({ isJumpHost, alias, port, user }: SshTarget): readonly Suggestion[] {
   if (!isJumpHost) return []
-  const socket = shell`~/.ssh/jump.sock`
-  const host = shell`${alias}`
+  const controlSocketPath = shell`~/.ssh/jump.sock`
+  const quotedAlias = shell`${alias}`
   return [
-    suggest`or log in there with ssh:  ssh -fNM -S ${socket} -p ${port} -l ${user} ${host}`,
-    `and give the nodes this line in ~/.ssh/config, in place of their jump host: \`ProxyCommand ssh -S ${socket} -W %h:%p ${host}\``,
+    suggest`or log in there with ssh:  ssh -fNM -S ${controlSocketPath} -p ${port} -l ${user} ${quotedAlias}`,
+    `and give the nodes this line in ~/.ssh/config, in place of their jump host: \`ProxyCommand ssh -S ${controlSocketPath} -W %h:%p ${quotedAlias}\``,
   ]
 }
 
 /** Suggests a command that adds our key to authorized_keys, as ssh-copy-id would. */
 function suggestAuthorizedKey({ name, user, identities }: SshTarget): readonly Suggestion[] {
-  const wire = identities.find(({ key }) => key)?.publicKey
-  if (wire === undefined || !/^[a-z_][\w-]*$/i.test(user)) return []
+  const base64Key = identities.find(({ key }) => key)?.publicKey
+  if (base64Key === undefined || !/^[a-z_][\w-]*$/i.test(user)) return []
   return [
-    suggest`on ${name}, accept the key again:  echo ${`${getSshKeyType(wire)} ${wire}`} >>~${user}/.ssh/authorized_keys`,
+    suggest`on ${name}, accept the key again:  echo ${`${getSshKeyType(base64Key)} ${base64Key}`} >>~${user}/.ssh/authorized_keys`,
   ]
 }

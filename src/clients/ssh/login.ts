@@ -43,11 +43,11 @@ export class SshLogin {
   watchAnswers({ _protocol: protocol }: AnsweredClient, giveUp: () => void): void {
     if (!protocol) return
     const { USERAUTH_FAILURE: tryNextKey } = protocol._handlers
-    protocol._handlers.USERAUTH_FAILURE = (sender, methods, isPartialSuccess) => {
-      this.record.wantedMethods = methods.filter(Boolean)
+    protocol._handlers.USERAUTH_FAILURE = (sender, wantedMethods, isPartialSuccess) => {
+      this.record.wantedMethods = wantedMethods.filter(Boolean)
       if (isPartialSuccess) this.record.isKeyAccepted = true
       else this.record.refusedKeys += 1
-      if (methods.includes('publickey')) tryNextKey(sender, methods, isPartialSuccess)
+      if (wantedMethods.includes('publickey')) tryNextKey(sender, wantedMethods, isPartialSuccess)
       else giveUp()
     }
   }
@@ -71,15 +71,15 @@ export class SshLogin {
     const { identities, identitiesOnly } = this.#target
     const configured = identities.flatMap(({ publicKey }) => (publicKey && keys.includes(publicKey) ? publicKey : []))
     const allowedKeys = [...new Set([...configured, ...(identitiesOnly ? [] : keys)])]
-    const types = allowedKeys.map(getSshKeyType)
-    this.record.hasAgentCertificate = types.some(isCertificateType)
-    if (types.some(isSecurityKeyType))
+    const keyTypes = allowedKeys.map(getSshKeyType)
+    this.record.hasAgentCertificate = keyTypes.some(isCertificateType)
+    if (keyTypes.some(isSecurityKeyType))
       this.record.attempts.push('the agent holds a FIDO security key, which dcosctl does not support')
     this.record.attempts.push(
       identitiesOnly && allowedKeys.length === 0
         ? 'the agent held none of the configured keys'
         : 'no key of the agent was accepted',
     )
-    return allowedKeys.filter(key => !this.#offeredKeys.has(key))
+    return allowedKeys.filter(agentKey => !this.#offeredKeys.has(agentKey))
   }
 }

@@ -61,10 +61,10 @@ export interface FollowStepOptions {
   unreachable?(reason: string): void
   /**
    * Called each time the node has no new output. If it throws, `followNodeStep` ends with that error.
-   * @param totalSeconds the time since the last output
+   * @param silentSeconds the time since the last output
    * @param followedSeconds the part of that time that this call has waited
    */
-  silent?(totalSeconds: number, followedSeconds: number): void
+  silent?(silentSeconds: number, followedSeconds: number): void
   readonly signal?: AbortSignal
   /** How long to keep trying without contact to the node. A step that reboots needs minutes. */
   readonly giveUpAfterMs: number
@@ -75,20 +75,20 @@ export interface FollowStepOptions {
 export type EndedStep = Exclude<NodeStepState, { state: 'running' }> & { readonly tail: readonly string[] }
 
 /** Returns the state of a step on the node. Changes nothing. */
-export async function getNodeStepState(host: Host, name: StepName): Promise<NodeStepState> {
-  const { folder, unit } = getStepFoldersAndUnit(name)
+export async function getNodeStepState(host: Host, stepName: StepName): Promise<NodeStepState> {
+  const { folder, unit } = getStepFoldersAndUnit(stepName)
   return (await runStepScript(host, stepStateScript, { base: '', folder, unit }, 'looking at a step')).step
 }
 
 /** Returns the state of a step on the node and, if it is not running, any other step that is. Changes nothing. */
 export async function getStepStateAndOtherRunningStep(
   host: Host,
-  name: StepName,
+  stepName: StepName,
 ): Promise<{ readonly step: NodeStepState; readonly other?: RunningStep | undefined }> {
-  const { base, folder, unit } = getStepFoldersAndUnit(name)
+  const { base, folder, unit } = getStepFoldersAndUnit(stepName)
   const { step, rest } = await runStepScript(host, stepStateScript, { base, folder, unit }, 'looking at a step')
   if (step.state === 'running' || rest === 'other=none\n') return { step }
-  return { step, other: await findOtherRunningStep(host, name) }
+  return { step, other: await findOtherRunningStep(host, stepName) }
 }
 
 /**
@@ -101,9 +101,9 @@ export async function assertNodeCanRunSteps(host: Host, location: Pick<StepName,
 }
 
 /** Removes the unit of a run's only step, and all that the run has left on the node. */
-export async function removeNodeStep(host: Host, name: StepName): Promise<void> {
-  const { base, runFolder, unit } = getStepFoldersAndUnit(name)
-  await runScriptOrThrow(host, `removing ${name.part}`, removeStepScript, {
+export async function removeNodeStep(host: Host, stepName: StepName): Promise<void> {
+  const { base, runFolder, unit } = getStepFoldersAndUnit(stepName)
+  await runScriptOrThrow(host, `removing ${stepName.part}`, removeStepScript, {
     runAs: 'root',
     variables: { base, runFolder, unit },
     timeoutMs: requestTimeoutMs,
@@ -111,8 +111,8 @@ export async function removeNodeStep(host: Host, name: StepName): Promise<void> 
 }
 
 /** Finds a step other than this one that is running on the node, from any run. Changes nothing. */
-async function findOtherRunningStep(host: Host, name: StepName): Promise<RunningStep | undefined> {
-  const { base, unit } = getStepFoldersAndUnit(name)
+async function findOtherRunningStep(host: Host, stepName: StepName): Promise<RunningStep | undefined> {
+  const { base, unit } = getStepFoldersAndUnit(stepName)
   return await runAndParse(
     host,
     findOtherRunningStepScript,
@@ -143,7 +143,7 @@ export async function startNodeStep(
 ): Promise<{ readonly start: 'begun' | 'found'; readonly step: NodeStepState }> {
   const { base, runFolder, folder, unit } = getStepFoldersAndUnit(order)
   if (!Number.isSafeInteger(order.token) || order.token < 0) throw new RangeError(`${order.token} is no fencing token`)
-  const script = Buffer.from(`${order.script}\n`)
+  const scriptBytes = Buffer.from(`${order.script}\n`)
   const { token, run } = order
   const variables = {
     base,
@@ -152,7 +152,7 @@ export async function startNodeStep(
     unit,
     token,
     run,
-    bytes: script.length,
+    bytes: scriptBytes.length,
     unitScript: stepSystemdWrapperScript,
   }
   const { fenced, busy, start, step } = await runStepScript(
@@ -160,7 +160,7 @@ export async function startNodeStep(
     startStepScript,
     variables,
     `starting ${order.part}`,
-    script,
+    scriptBytes,
   )
   if (fenced !== undefined) {
     const [laterToken, laterRun] = fenced.split(' ')
@@ -186,16 +186,16 @@ export async function startNodeStep(
  */
 export async function followNodeStep(
   getHost: () => Promise<Host>,
-  name: StepName,
+  stepName: StepName,
   options: FollowStepOptions,
 ): Promise<EndedStep> {
-  const { folder, unit } = getStepFoldersAndUnit(name)
+  const { folder, unit } = getStepFoldersAndUnit(stepName)
   const { signal, giveUpAfterMs, retryDelayMs = 1_000 } = options
-  const lines = createLineSplitter(options.log)
+  const lineSplitter = createLineSplitter(options.log)
   let offset = 0
   let lastContactAt = performance.now()
-  let heardAt = lastContactAt
-  let pause = retryDelayMs
+  let lastOutputAt = lastContactAt
+  let backoffMs = retryDelayMs
   for (;;) {
     try {
       const host = await getHost()
@@ -204,29 +204,29 @@ export async function followNodeStep(
         host,
         followStepScript,
         variables,
-        `following ${name.part}`,
+        `following ${stepName.part}`,
         undefined,
         signal,
       )
       lastContactAt = performance.now()
-      pause = retryDelayMs
-      const chunk = Buffer.from(rest, 'base64')
-      offset += chunk.length
-      lines.take(chunk)
-      if (chunk.length > 0) heardAt = lastContactAt
+      backoffMs = retryDelayMs
+      const outputChunk = Buffer.from(rest, 'base64')
+      offset += outputChunk.length
+      lineSplitter.take(outputChunk)
+      if (outputChunk.length > 0) lastOutputAt = lastContactAt
       else if (step.state === 'running') {
-        const followedSeconds = (lastContactAt - heardAt) / 1000
+        const followedSeconds = (lastContactAt - lastOutputAt) / 1000
         options.silent?.(Math.max(followedSeconds, step.silentSeconds ?? 0), followedSeconds)
       }
       if (step.state === 'running') continue
-      if ('outputBytes' in step && offset < step.outputBytes && chunk.length) continue
-      return { ...step, tail: lines.end() }
+      if ('outputBytes' in step && offset < step.outputBytes && outputChunk.length) continue
+      return { ...step, tail: lineSplitter.end() }
     } catch (error) {
       signal?.throwIfAborted()
       if (!isTransient(error) || performance.now() - lastContactAt > giveUpAfterMs) throw error
       options.unreachable?.(errorMessage(error))
-      await wait(pause, undefined, signal ? { signal } : {})
-      pause = Math.min(pause * 2, retryDelayMs * 16)
+      await wait(backoffMs, undefined, signal ? { signal } : {})
+      backoffMs = Math.min(backoffMs * 2, retryDelayMs * 16)
     }
   }
 }
@@ -234,7 +234,7 @@ export async function followNodeStep(
 /** Whether to retry. A node that boots refuses logins for a while (pam_nologin). */
 function isTransient(error: unknown): boolean {
   return [SshConnectionLostError, NodeUnreachableError, NodeTimeoutError, LoginRefusedError, NodeProtocolError].some(
-    kind => error instanceof kind,
+    errorClass => error instanceof errorClass,
   )
 }
 
@@ -252,14 +252,14 @@ async function runAndParse<T>(
   script: string,
   variables: ScriptVariables,
   purpose: string,
-  parse: (stdout: string) => T,
+  parseOutput: (stdout: string) => T,
   stdin?: Uint8Array,
   signal?: AbortSignal,
 ): Promise<T> {
-  const limits = { timeoutMs: requestTimeoutMs, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
-  const output = await runScriptOrThrow(host, purpose, script, { runAs: 'root', variables, ...limits })
+  const runOptions = { timeoutMs: requestTimeoutMs, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
+  const output = await runScriptOrThrow(host, purpose, script, { runAs: 'root', variables, ...runOptions })
   try {
-    return parse(output)
+    return parseOutput(output)
   } catch (cause) {
     throw new NodeProtocolError(host.name, {
       what: `${purpose} on ${host.name} gave an answer that makes no sense`,
@@ -268,28 +268,28 @@ async function runAndParse<T>(
   }
 }
 
-function createLineSplitter(log: (line: string) => void): { take(chunk: Buffer): void; end(): readonly string[] } {
+function createLineSplitter(logLine: (line: string) => void): { take(chunk: Buffer): void; end(): readonly string[] } {
   const decoder = new StringDecoder('utf8')
-  const tail: string[] = []
+  const lastLines: string[] = []
   let partialLine = ''
-  const emit = (line: string) => {
-    log(line)
-    tail.push(line)
-    if (tail.length > tailLines) tail.shift()
+  const emitLine = (line: string) => {
+    logLine(line)
+    lastLines.push(line)
+    if (lastLines.length > tailLines) lastLines.shift()
   }
   return {
     take(chunk) {
       const [...fullLines] = (partialLine + decoder.write(chunk)).split('\n')
       partialLine = fullLines.pop() ?? ''
-      for (const line of fullLines) emit(line)
+      for (const line of fullLines) emitLine(line)
       if (partialLine.length <= maxLineChars) return
-      emit(partialLine)
+      emitLine(partialLine)
       partialLine = ''
     },
     end() {
       const lastLine = partialLine + decoder.end()
-      if (lastLine) emit(lastLine)
-      return tail
+      if (lastLine) emitLine(lastLine)
+      return lastLines
     },
   }
 }

@@ -19,13 +19,13 @@ export class ProxyProcess extends Duplex {
     this.#child = child
     child.on('error', error => this.destroy(error))
     child.stdin.on('error', () => {}) // The end of stdout follows.
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.#stderr = (this.#stderr + text).slice(-maxStderrLength)
+    child.stderr.setEncoding('utf8').on('data', (stderrChunk: string) => {
+      this.#stderr = (this.#stderr + stderrChunk).slice(-maxStderrLength)
     })
-    child.stdout.on('data', chunk => this.push(chunk) || child.stdout.pause())
-    const end = () => this.push(null)
-    child.on('close', end)
-    child.stdout.on('close', () => setTimeout(end, exitGraceMs).unref())
+    child.stdout.on('data', stdoutChunk => this.push(stdoutChunk) || child.stdout.pause())
+    const endStream = () => this.push(null)
+    child.on('close', endStream)
+    child.stdout.on('close', () => setTimeout(endStream, exitGraceMs).unref())
     this.on('end', () => this.destroy())
   }
 
@@ -44,16 +44,16 @@ export class ProxyProcess extends Duplex {
     this.#child.stdout.resume()
   }
 
-  override _writev(chunks: readonly { chunk: Buffer }[], callback: () => void): void {
-    this.#child.stdin.write(Buffer.concat(chunks.map(({ chunk }) => chunk)), () => callback())
+  override _writev(chunks: readonly { chunk: Buffer }[], onWritten: () => void): void {
+    this.#child.stdin.write(Buffer.concat(chunks.map(({ chunk }) => chunk)), () => onWritten())
   }
 
-  override _final(callback: () => void): void {
+  override _final(onFinished: () => void): void {
     this.#child.stdin.end()
-    callback()
+    onFinished()
   }
 
-  override _destroy(error: Error | null, callback: (error: Error | null) => void): void {
+  override _destroy(error: Error | null, onDestroyed: (error: Error | null) => void): void {
     const { pid, stdin, stdout, stderr } = this.#child
     for (const pipe of [stdin, stdout, stderr]) pipe.destroy()
     this.#child.unref()
@@ -63,7 +63,7 @@ export class ProxyProcess extends Duplex {
     } catch {
       // It runs as another user, and ends when it finds its pipes closed.
     }
-    callback(error)
+    onDestroyed(error)
   }
 }
 

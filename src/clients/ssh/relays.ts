@@ -35,8 +35,8 @@ export class TcpRelayPool {
   #lines: readonly SshConnection[] = []
   #lastTask: Promise<unknown> = Promise.resolve()
 
-  constructor(dial: () => Promise<SshConnection>) {
-    this.#dial = dial
+  constructor(dialConnection: () => Promise<SshConnection>) {
+    this.#dial = dialConnection
   }
 
   /**
@@ -45,22 +45,22 @@ export class TcpRelayPool {
    * connection
    */
   async connect(node: string, address: string, port: number, { timeoutMs }: SshWaitOptions): Promise<Duplex> {
-    const startedAt = performance.now()
-    const getLimitsLeft = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - startedAt)) })
-    const token = randomBytes(16).toString('hex')
-    const command = `exec env LC_ALL=C bash --norc -c ${shellQuote(relayScript)} dcosctl ${token} ${shellQuote(address)} ${port}`
-    const { line: connection, channel } = await this.#inTurn(() => this.#session(command, getLimitsLeft())).catch(
+    const connectStartMs = performance.now()
+    const getLimitsLeft = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - connectStartMs)) })
+    const markToken = randomBytes(16).toString('hex')
+    const relayCommand = `exec env LC_ALL=C bash --norc -c ${shellQuote(relayScript)} dcosctl ${markToken} ${shellQuote(address)} ${port}`
+    const { line: connection, channel } = await this.#inTurn(() => this.#session(relayCommand, getLimitsLeft())).catch(
       (error: unknown) => {
         throw convertTimeoutToUnreachableError(error)
       },
     )
-    const readyPromise = waitUntilConnected(channel, token, output => refusal(node, address, port, output))
+    const readyPromise = waitUntilConnected(channel, markToken, stderr => refusal(node, address, port, stderr))
     readyPromise.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
     try {
-      const operation = `connecting to ${address}:${port}`
+      const operationLabel = `connecting to ${address}:${port}`
       return rememberTunnelSshConnection(
         connection,
-        await connection.wait<Duplex>(operation, getLimitsLeft(), (resolve, reject) =>
+        await connection.wait<Duplex>(operationLabel, getLimitsLeft(), (resolve, reject) =>
           readyPromise.then(resolve, reject),
         ),
       )
@@ -72,21 +72,21 @@ export class TcpRelayPool {
   }
 
   /** Runs work one call at a time, so that concurrent callers share a new SSH connection. */
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#lastTask.then(work)
-    this.#lastTask = result.catch(() => {})
-    return result
+  #inTurn<T>(runTask: () => Promise<T>): Promise<T> {
+    const pendingResult = this.#lastTask.then(runTask)
+    this.#lastTask = pendingResult.catch(() => {})
+    return pendingResult
   }
 
-  async #session(command: string, limits: SshWaitOptions) {
+  async #session(relayCommand: string, waitLimits: SshWaitOptions) {
     this.#lines = this.#lines.filter(({ dropped }) => !dropped)
     for (const connection of this.#lines) {
-      const session = await connection.execIfFree(command, limits)
+      const session = await connection.execIfFree(relayCommand, waitLimits)
       if (session) return held(connection, session)
     }
-    const line = await this.#dial()
-    this.#lines = [...this.#lines, line]
-    return held(line, await line.exec(command, limits))
+    const newConnection = await this.#dial()
+    this.#lines = [...this.#lines, newConnection]
+    return held(newConnection, await newConnection.exec(relayCommand, waitLimits))
   }
 }
 
@@ -98,16 +98,16 @@ function held(connection: SshConnection, { channel, release }: Awaited<ReturnTyp
 /** Resolves with the channel once the relay has connected. Anything that the login prints before that is dropped. */
 function waitUntilConnected(
   channel: ClientChannel,
-  token: string,
-  toError: (output: string) => Error,
+  markToken: string,
+  toError: (stderr: string) => Error,
 ): Promise<Duplex> {
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>()
-  const parser = createScriptOutputParser(token, false)
-  let output = ''
+  const parser = createScriptOutputParser(markToken, false)
+  let stderrTail = ''
   const onStderr = (chunk: Buffer) => {
-    output = (output + chunk.toString()).slice(-4096)
+    stderrTail = (stderrTail + chunk.toString()).slice(-4096)
   }
-  const onClose = () => reject(toError(output))
+  const onClose = () => reject(toError(stderrTail))
   const onReadable = () => {
     for (let chunk: Buffer | null = channel.read(); chunk !== null; chunk = channel.read()) {
       const payload = parser.take(chunk)
@@ -124,13 +124,13 @@ function waitUntilConnected(
   return promise
 }
 
-function refusal(node: string, address: string, port: number, output: string): Error {
-  const [, reason] = /\/dev\/tcp\/\S+: (.+)/.exec(output) ?? []
+function refusal(node: string, address: string, port: number, stderr: string): Error {
+  const [, reason] = /\/dev\/tcp\/\S+: (.+)/.exec(stderr) ?? []
   if (reason === 'Connection refused') return nothingListensError(node, address, port)
   if (reason !== undefined && !reason.startsWith('No such file'))
     return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${reason}` })
   return new ForwardingRefusedError(node, {
-    what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${formatOutputTail(output)}`,
+    what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${formatOutputTail(stderr)}`,
     next: [`on ${node}, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config, or install bash`],
   })
 }

@@ -17,8 +17,8 @@ export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyTo
   const removeHost = (line: string, path: string): readonly string[] => {
     const [oldEntry] = findKnownHostKeys(parseKnownHosts(line, path), host, port)
     if (oldEntry?.marker !== 'none') return [line]
-    const names = oldEntry.hosts.split(',')
-    const otherNames = names.filter(pattern => pattern.toLowerCase() !== name && !pattern.startsWith('|'))
+    const hostPatterns = oldEntry.hosts.split(',')
+    const otherNames = hostPatterns.filter(pattern => pattern.toLowerCase() !== name && !pattern.startsWith('|'))
     if (otherNames.length === 0) return []
     // A wildcard pattern must stay for other hosts, so exclude this host with `!`.
     const keptNames = otherNames.some(pattern => /[*?]/.test(pattern)) ? [...otherNames, `!${name}`] : otherNames
@@ -26,12 +26,12 @@ export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyTo
   }
   try {
     for (const oldFile of oldIn) {
-      const path = await realpath(expandTilde(oldFile))
-      const lines = (await readFile(path, 'utf8')).split('\n')
+      const oldFilePath = await realpath(expandTilde(oldFile))
+      const lines = (await readFile(oldFilePath, 'utf8')).split('\n')
       await writeFileAtomically(
-        path,
-        lines.flatMap(line => removeHost(line, path)).join('\n'),
-        (await stat(path)).mode & 0o777,
+        oldFilePath,
+        lines.flatMap(line => removeHost(line, oldFilePath)).join('\n'),
+        (await stat(oldFilePath)).mode & 0o777,
       )
     }
     const before = await readFile(expandTilde(file), 'utf8').catch(() => '')

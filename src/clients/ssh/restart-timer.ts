@@ -18,18 +18,18 @@ const disarmScript = readScript(import.meta, 'scripts/disarm-timer.sh')
  */
 export async function armRestartTimer(
   host: Host,
-  order: StepName & { readonly script: string; readonly seconds: number },
+  timerRequest: StepName & { readonly script: string; readonly seconds: number },
 ): Promise<void> {
-  if (!Number.isSafeInteger(order.seconds) || order.seconds < 1)
-    throw new RangeError(`${order.seconds} is no number of seconds`)
-  const { base, folder, unit } = timerPlaces(order)
-  const script = Buffer.from(`${order.script}\n`)
-  const variables = { base, folder, unit, seconds: order.seconds, bytes: script.length }
-  const purpose = `setting the restart timer of ${order.part}`
+  if (!Number.isSafeInteger(timerRequest.seconds) || timerRequest.seconds < 1)
+    throw new RangeError(`${timerRequest.seconds} is no number of seconds`)
+  const { base, folder, unit } = timerPlaces(timerRequest)
+  const scriptBytes = Buffer.from(`${timerRequest.script}\n`)
+  const variables = { base, folder, unit, seconds: timerRequest.seconds, bytes: scriptBytes.length }
+  const purpose = `setting the restart timer of ${timerRequest.part}`
   await runScriptOrThrow(host, purpose, armScript, {
     runAs: 'root',
     variables,
-    stdin: script,
+    stdin: scriptBytes,
     timeoutMs: requestTimeoutMs,
   })
 }
@@ -37,9 +37,9 @@ export async function armRestartTimer(
 /**
  * Cancels the timer. Returns `fired` if it had already run, and `absent` if there was none, for example after a reboot.
  */
-export async function disarmRestartTimer(host: Host, name: StepName): Promise<'disarmed' | 'fired' | 'absent'> {
-  const { folder, unit } = timerPlaces(name)
-  const purpose = `cancelling the restart timer of ${name.part}`
+export async function disarmRestartTimer(host: Host, stepName: StepName): Promise<'disarmed' | 'fired' | 'absent'> {
+  const { folder, unit } = timerPlaces(stepName)
+  const purpose = `cancelling the restart timer of ${stepName.part}`
   const stdout = await runScriptOrThrow(host, purpose, disarmScript, {
     runAs: 'root',
     variables: { folder, unit },
@@ -48,10 +48,10 @@ export async function disarmRestartTimer(host: Host, name: StepName): Promise<'d
   const outcome = stdout.trim()
   if (outcome === 'disarmed' || outcome === 'fired' || outcome === 'absent') return outcome
   throw new NodeProtocolError(host.name, {
-    what: `${host.name} did not say what became of the restart timer of ${name.part}`,
+    what: `${host.name} did not say what became of the restart timer of ${stepName.part}`,
   })
 }
 
-function timerPlaces(name: StepName) {
-  return getStepFoldersAndUnit({ ...name, part: `${name.part}/bring-back` })
+function timerPlaces(stepName: StepName) {
+  return getStepFoldersAndUnit({ ...stepName, part: `${stepName.part}/bring-back` })
 }

@@ -60,14 +60,14 @@ export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, fi
 }
 
 /** Works from the node outwards. As in ssh, only the first of several jump hosts is reached by its own settings. */
-async function findHops(node: NodeSshAddress, ssh: SshSettings, files: SshFileCache): Promise<SshHostSettings[]> {
+async function findHops(node: NodeSshAddress, ssh: SshSettings, fileCache: SshFileCache): Promise<SshHostSettings[]> {
   const hops: SshHostSettings[] = []
   let destination: SshDestination = { host: node.host, user: node.user ?? ssh.user, port: node.port }
   let givenJumps = splitJumpHosts(node.jump ?? ssh.jump)
   let jumpLine: SshHostSettings['proxyJump']
   for (;;) {
     const hasJumpHosts = Boolean(givenJumps?.length)
-    const hop = await resolveSshHostSettings(expandTilde(ssh.config), { ...destination, hasJumpHosts }, files)
+    const hop = await resolveSshHostSettings(expandTilde(ssh.config), { ...destination, hasJumpHosts }, fileCache)
     if (givenJumps === undefined) jumpLine = hop.proxyJump
     const jumps = givenJumps ?? jumpLine?.hosts ?? []
     const lastJump = jumps.at(-1)
@@ -87,19 +87,19 @@ async function findHops(node: NodeSshAddress, ssh: SshSettings, files: SshFileCa
 /** @param node the node's name, or undefined for a jump host */
 async function createTarget(
   node: string | undefined,
-  settings: SshHostSettings,
+  hostSettings: SshHostSettings,
   ssh: SshSettings,
   files: SshFileCache,
 ): Promise<SshTarget> {
-  const { alias, host, port, user, hostKeyAlias, identityFiles } = settings
+  const { alias, host, port, user, hostKeyAlias, identityFiles } = hostSettings
   const identityPaths = [...new Set([...ssh.identities, ...(identityFiles ?? [])])]
   // As with `ssh -i KEY -J HOST`, the nodes' key does not replace the default keys for a jump host.
-  const defaultFiles = identityFiles || (node !== undefined && ssh.identities.length > 0) ? [] : defaultIdentityFiles
+  const defaultKeyFiles = identityFiles || (node !== undefined && ssh.identities.length > 0) ? [] : defaultIdentityFiles
   const exists = (identity: SshIdentity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
   const knownHosts = [
     ...ssh.knownHosts,
-    ...keepRealFiles(settings.userKnownHostsFiles, ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']),
-    ...keepRealFiles(settings.globalKnownHostsFiles, ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']),
+    ...keepRealFiles(hostSettings.userKnownHostsFiles, ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']),
+    ...keepRealFiles(hostSettings.globalKnownHostsFiles, ['/etc/ssh/ssh_known_hosts', '/etc/ssh/ssh_known_hosts2']),
   ]
   const knownAs = hostKeyAlias === undefined ? { host, port } : { host: hostKeyAlias, port: 22 }
   return {
@@ -109,20 +109,20 @@ async function createTarget(
     host,
     port,
     user,
-    addressFamily: settings.addressFamily,
-    proxyCommand: settings.proxyCommand,
+    addressFamily: hostSettings.addressFamily,
+    proxyCommand: hostSettings.proxyCommand,
     identities: [
       ...(await Promise.all(identityPaths.map(files.identity))),
-      ...(await Promise.all(defaultFiles.map(files.identity))).filter(exists),
+      ...(await Promise.all(defaultKeyFiles.map(files.identity))).filter(exists),
     ],
-    identitiesOnly: settings.identitiesOnly,
-    certificateFile: settings.certificateFile,
-    agent: resolveAgentSocket(settings.identityAgent ?? 'SSH_AUTH_SOCK', ssh.agent) || undefined,
+    identitiesOnly: hostSettings.identitiesOnly,
+    certificateFile: hostSettings.certificateFile,
+    agent: resolveAgentSocket(hostSettings.identityAgent ?? 'SSH_AUTH_SOCK', ssh.agent) || undefined,
     knownAs,
     known: findKnownHostKeys((await Promise.all(knownHosts.map(files.knownKeys))).flat(), knownAs.host, knownAs.port),
     knownHostsFile: knownHosts[0] ?? '~/.ssh/known_hosts',
     configFile: ssh.config,
-    notes: settings.notes,
+    notes: hostSettings.notes,
   }
 }
 
@@ -133,10 +133,10 @@ function keepRealFiles(configuredFiles: readonly string[] | undefined, defaults:
 }
 
 /** Resolves the value of IdentityAgent (ssh_config(5)) to a socket path. */
-function resolveAgentSocket(setting: string, defaultSocket: string | undefined): string | undefined {
-  if (setting === 'none') return undefined
-  if (/^\$?SSH_AUTH_SOCK$/.test(setting)) return defaultSocket
-  return setting.startsWith('$') ? process.env[setting.slice(1)] : expandTilde(setting)
+function resolveAgentSocket(identityAgent: string, defaultSocket: string | undefined): string | undefined {
+  if (identityAgent === 'none') return undefined
+  if (/^\$?SSH_AUTH_SOCK$/.test(identityAgent)) return defaultSocket
+  return identityAgent.startsWith('$') ? process.env[identityAgent.slice(1)] : expandTilde(identityAgent)
 }
 
 /** Returns the settings that ~/.ssh/config has for a host. @throws UnsupportedSshSettingError */
@@ -153,7 +153,7 @@ const noRouteError = (node: string, error: unknown): UnsupportedSshSettingError 
     cause: error,
   })
 
-function splitJumpHosts(jump: string | undefined): readonly string[] | undefined {
-  if (jump === undefined) return undefined
-  return jump === 'none' ? [] : jump.split(',').map(host => host.trim())
+function splitJumpHosts(jumpHostsText: string | undefined): readonly string[] | undefined {
+  if (jumpHostsText === undefined) return undefined
+  return jumpHostsText === 'none' ? [] : jumpHostsText.split(',').map(host => host.trim())
 }

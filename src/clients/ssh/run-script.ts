@@ -39,7 +39,7 @@ export interface RunningScript {
   readonly ended: Promise<Omit<ScriptResult, 'stdout'>>
   cut(error: NodeError): void
   /** Registers a listener that is called with the number of further stdin bytes that have arrived. */
-  onSent(listener: (bytes: number) => void): void
+  onSent(sentListener: (byteCount: number) => void): void
 }
 
 /**
@@ -51,16 +51,16 @@ export async function startRemoteScript(
   request: ScriptRequest,
   limits: SshWaitOptions,
 ): Promise<RunningScript> {
-  const sudo = chooseSudoMode(connection, request.as, request.sudo)
-  const { channel, release, token } = await acquireSshSession(connection, sudo, limits)
+  const sudoMode = chooseSudoMode(connection, request.as, request.sudo)
+  const { channel, release, token } = await acquireSshSession(connection, sudoMode, limits)
   const { stdin = new Uint8Array() } = request
   const stdoutParser = createScriptOutputParser(token, !(stdin instanceof Readable))
   const stderrParser = createScriptOutputParser(token, false)
-  let noise = Buffer.alloc(0)
+  let loginStderr = Buffer.alloc(0)
   let stderr: Buffer = Buffer.alloc(0)
   let isFinished = false
   let idleDeadline: ExtendableDeadline | undefined
-  let sent = (_bytes: number): void => {}
+  let notifySent = (_bytes: number): void => {}
   const readiness = Promise.withResolvers<void>()
   const completion = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
   readiness.promise.catch(() => {}) // Awaited below. A failure after the deadline has already been reported.
@@ -71,9 +71,9 @@ export async function startRemoteScript(
       watchIdle()
       channel.resume()
     },
-    destroy(error, callback) {
+    destroy(error, onDestroyed) {
       if (!isFinished) finish(connection.abortError('reading'))
-      callback(error)
+      onDestroyed(error)
     },
   })
 
@@ -81,12 +81,12 @@ export async function startRemoteScript(
 
   const watchIdle = () => {
     if (request.idleTimeoutMs === undefined || isFinished) return
-    const onTimeout = (error?: NodeError) =>
+    const onIdleTimeout = (error?: NodeError) =>
       finish(error ?? connection.timeoutError('the next output', request.idleTimeoutMs ?? 0))
     if (idleDeadline) idleDeadline.moved(minBytesToExtendDeadline)
-    else idleDeadline = startExtendableDeadline(connection, request.idleTimeoutMs, onTimeout)
+    else idleDeadline = startExtendableDeadline(connection, request.idleTimeoutMs, onIdleTimeout)
   }
-  const restIdle = () => {
+  const clearIdleDeadline = () => {
     idleDeadline?.clear()
     idleDeadline = undefined
   }
@@ -94,8 +94,8 @@ export async function startRemoteScript(
   const finish = (failure?: NodeError) => {
     if (isFinished) return
     isFinished = true
-    restIdle()
-    forget()
+    clearIdleDeadline()
+    removeDropListener()
     channel.close()
     release()
     const exit = stdin instanceof Readable ? 0 : stdoutParser.exit
@@ -113,11 +113,11 @@ export async function startRemoteScript(
       stdout.destroy(new ScriptFailedError(connection.node, exit, stderr.toString(), request.purpose))
     else stdout.push(null)
   }
-  const forget = connection.onDrop(finish)
+  const removeDropListener = connection.onDrop(finish)
 
-  channel.on('data', (chunk: Buffer) => {
+  channel.on('data', (stdoutChunk: Buffer) => {
     const hadBegun = stdoutParser.hasBegun
-    const bytes = stdoutParser.take(chunk)
+    const stdoutBytes = stdoutParser.take(stdoutChunk)
     if (!hadBegun && stdoutParser.hasBegun) {
       const script = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
       if (stdin instanceof Readable) {
@@ -125,22 +125,22 @@ export async function startRemoteScript(
         stdin.pipe(channel)
       } else {
         channel.write(buildScriptPayload(token, script, request.args))
-        void sendThrottledStdin(connection, channel, stdin, bytes => sent(bytes))
+        void sendThrottledStdin(connection, channel, stdin, byteCount => notifySent(byteCount))
       }
       readiness.resolve()
     }
     watchIdle()
-    if (bytes.length && !isFinished && !stdout.push(bytes)) {
+    if (stdoutBytes.length && !isFinished && !stdout.push(stdoutBytes)) {
       channel.pause()
-      restIdle()
+      clearIdleDeadline()
     }
     if (stdoutParser.exit !== undefined && !isFinished) setTimeout(() => finish(), closeDelayMs).unref()
   })
-  channel.stderr.on('data', (chunk: Buffer) => {
-    if (!stderrParser.hasBegun) noise = Buffer.concat([noise, chunk]).subarray(-maxStderrBytes)
-    stderr = Buffer.concat([stderr, stderrParser.take(chunk)]).subarray(-maxStderrBytes)
+  channel.stderr.on('data', (stderrChunk: Buffer) => {
+    if (!stderrParser.hasBegun) loginStderr = Buffer.concat([loginStderr, stderrChunk]).subarray(-maxStderrBytes)
+    stderr = Buffer.concat([stderr, stderrParser.take(stderrChunk)]).subarray(-maxStderrBytes)
     // Close stdin, or sudo would wait for another password.
-    if (!stderrParser.hasBegun && hasSudoPromptedTwice(noise.toString())) channel.end()
+    if (!stderrParser.hasBegun && hasSudoPromptedTwice(loginStderr.toString())) channel.end()
   })
   let killSignal: string | undefined
   channel.on('exit', (_code: number | null, signal?: string) => {
@@ -161,32 +161,32 @@ export async function startRemoteScript(
       )
     }
     finish(
-      detectSudoError(connection.node, connection.user, sudo, noise.toString()) ??
-        noShell(connection.node, noise.toString()),
+      detectSudoError(connection.node, connection.user, sudoMode, loginStderr.toString()) ??
+        noShell(connection.node, loginStderr.toString()),
     )
   })
 
-  if (sudo === 'with-password') channel.write(`${request.sudo.password?.reveal()}\n`)
+  if (sudoMode === 'with-password') channel.write(`${request.sudo.password?.reveal()}\n`)
   channel.resume()
-  const onSent = (listener: typeof sent) => {
-    sent = listener
+  const onSent = (sentListener: typeof notifySent) => {
+    notifySent = sentListener
   }
-  const conversation = { stdout, ended: completion.promise, cut: finish, onSent }
+  const runningScript = { stdout, ended: completion.promise, cut: finish, onSent }
   try {
     await connection.wait<void>('the login shell', limits, (resolve, reject) => readiness.promise.then(resolve, reject))
   } catch (error) {
     if (!isFinished) finish(connection.timeoutError('the login shell', limits.timeoutMs))
     throw error
   }
-  return conversation
+  return runningScript
 }
 
-function noShell(node: string, noise: string): NoShellError {
-  const outputText = noise.trim() ? `: ${formatOutputTail(noise)}` : ', without a message'
+function noShell(node: string, loginStderr: string): NoShellError {
+  const outputText = loginStderr.trim() ? `: ${formatOutputTail(loginStderr)}` : ', without a message'
   return new NoShellError(node, {
     what: `the login on ${node} ended before dcosctl's script began${outputText}`,
     next: [
-      /password has expired|change your password|account has expired/i.test(noise)
+      /password has expired|change your password|account has expired/i.test(loginStderr)
         ? suggest`renew the password of that user there, or as root let it never expire:  chage -M -1 -E -1 USER`
         : suggest`see whether a login shell such as nologin or a forced command is in the way:  ssh ${node} true`,
     ],
@@ -208,21 +208,21 @@ async function sendThrottledStdin(
   connection: SshConnection,
   channel: Writable,
   input: Uint8Array,
-  onSent: (bytes: number) => void,
+  onSent: (byteCount: number) => void,
 ): Promise<void> {
-  let remainder = input
-  while (remainder.length > minBytesToExtendDeadline && channel.writable) {
-    const sliceBytes = sliceBytesOf.get(connection) ?? firstSliceBytes
-    const slice = remainder.subarray(0, sliceBytes)
-    const startedAt = performance.now()
+  let unsentBytes = input
+  while (unsentBytes.length > minBytesToExtendDeadline && channel.writable) {
+    const sliceSize = sliceBytesOf.get(connection) ?? firstSliceBytes
+    const slice = unsentBytes.subarray(0, sliceSize)
+    const sliceStartMs = performance.now()
     await new Promise(resolve => channel.write(slice, resolve))
     await connection.heartbeat.roundTrip()
-    const fitting = Math.round((slice.length * sliceMs) / (performance.now() - startedAt))
+    const fitting = Math.round((slice.length * sliceMs) / (performance.now() - sliceStartMs))
     // A short last slice measures the latency, not the rate.
-    if (slice.length === sliceBytes || fitting > sliceBytes || performance.now() - startedAt > sliceMs)
-      sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
+    if (slice.length === sliceSize || fitting > sliceSize || performance.now() - sliceStartMs > sliceMs)
+      sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceSize * 4, maxSliceBytes)))
     onSent(slice.length)
-    remainder = remainder.subarray(slice.length)
+    unsentBytes = unsentBytes.subarray(slice.length)
   }
-  if (channel.writable) channel.end(remainder.length > 0 ? remainder : undefined)
+  if (channel.writable) channel.end(unsentBytes.length > 0 ? unsentBytes : undefined)
 }

@@ -15,7 +15,7 @@ const newToken = (): string => randomBytes(16).toString('hex')
 const sudoOfSpares = ({ user }: SshConnection): SudoMode => (user === 'root' ? 'none' : 'without-password')
 
 /** Opens sessions in advance for scripts that will run as root. Opens fewer if sshd allows no more. */
-export function openSshSessionsInAdvance(connection: SshConnection, count: number): void {
+export function openSshSessionsInAdvance(connection: SshConnection, sessionCount: number): void {
   const spareSessions = spares.get(connection) ?? new Set()
   spares.set(connection, spareSessions)
   const openSpare = async (token: string) => {
@@ -29,7 +29,7 @@ export function openSshSessionsInAdvance(connection: SshConnection, count: numbe
     session.channel.on('error', dropSession).on('exit', dropSession).on('close', dropSession)
   }
   // Ignore errors: the script that would have used the session reports the problem.
-  for (let sessionsLeft = count; sessionsLeft > 0; sessionsLeft--) openSpare(newToken()).catch(() => {})
+  for (let sessionsLeft = sessionCount; sessionsLeft > 0; sessionsLeft--) openSpare(newToken()).catch(() => {})
 }
 
 /**
@@ -38,12 +38,12 @@ export function openSshSessionsInAdvance(connection: SshConnection, count: numbe
  */
 export async function acquireSshSession(
   connection: SshConnection,
-  sudo: SudoMode,
-  limits: SshWaitOptions,
+  sudoMode: SudoMode,
+  waitLimits: SshWaitOptions,
 ): Promise<Session> {
-  const spareSessions = sudo === sudoOfSpares(connection) ? spares.get(connection) : undefined
+  const spareSessions = sudoMode === sudoOfSpares(connection) ? spares.get(connection) : undefined
   const [spareSession] = spareSessions ?? []
   if (spareSession && spareSessions?.delete(spareSession)) return spareSession
   const token = newToken()
-  return { ...(await connection.exec(buildRemoteScriptRunnerCommand(token, sudo), limits)), token }
+  return { ...(await connection.exec(buildRemoteScriptRunnerCommand(token, sudoMode), waitLimits)), token }
 }

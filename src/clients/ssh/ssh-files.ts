@@ -11,9 +11,9 @@ import { type KnownHostKey, parseKnownHosts } from './known-hosts.ts'
 export interface SshFileCache {
   /** Returns the file's text, or '' if it does not exist. */
   text(path: string): Promise<string>
-  knownKeys(file: string): Promise<readonly KnownHostKey[]>
-  identity(file: string): Promise<SshIdentity>
-  config(path: string): Promise<SshConfigFile>
+  knownKeys(knownHostsFile: string): Promise<readonly KnownHostKey[]>
+  identity(keyFile: string): Promise<SshIdentity>
+  config(configPath: string): Promise<SshConfigFile>
   glob(pattern: string): Promise<readonly string[]>
   /** Returns our own user name from the password database. */
   localUser(): string
@@ -36,10 +36,10 @@ function memoize<T>(read: (path: string) => Promise<T>): (path: string) => Promi
   return path => {
     const cachedRead = cache.get(path)
     if (cachedRead) return cachedRead
-    const reading = read(path)
-    cache.set(path, reading)
-    reading.catch(() => cache.delete(path))
-    return reading
+    const pendingRead = read(path)
+    cache.set(path, pendingRead)
+    pendingRead.catch(() => cache.delete(path))
+    return pendingRead
   }
 }
 

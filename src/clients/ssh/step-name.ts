@@ -31,9 +31,9 @@ export function unescapeUnitName(escapedName: string): string {
     escapedName.replaceAll(/_([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
     'latin1',
   )
-  const name = bytes.toString('utf8')
-  if (escapeUnitName(name) !== escapedName) throw new OperationError(`'${escapedName}' is no escaped name`)
-  return name
+  const unescapedName = bytes.toString('utf8')
+  if (escapeUnitName(unescapedName) !== escapedName) throw new OperationError(`'${escapedName}' is no escaped name`)
+  return unescapedName
 }
 
 /**
@@ -56,5 +56,5 @@ export function getStepFoldersAndUnit({ run, part, base = dcosctlDataDirOnNode }
 }
 
 /** Gives each attempt its own name on the node, so that nobody reads the result of an earlier attempt. */
-export const partIdForAttempt = (part: string, attempt: number): string =>
-  attempt === 1 ? part : `${part}/try-${attempt}`
+export const partIdForAttempt = (partId: string, attempt: number): string =>
+  attempt === 1 ? partId : `${partId}/try-${attempt}`

@@ -68,13 +68,13 @@ export function parseStepScriptOutput(stdout: string): StepScriptOutput {
 /** Parses a `busy=` line. Returns undefined if there is none. @throws Error if it names a step that is not ours */
 export function parseRunningStep(stdout: string): RunningStep | undefined {
   if (!stdout.startsWith('busy=')) return undefined
-  const match =
+  const busyFields =
     /^busy=(?<unit>dcosctl-[\w.-]+) (?<run>[^\s/]+)\/(?<part>[^\s/]+) (?<since>\d{0,11})(?: (?<now>\d{1,11}) (?<printedAt>\d{0,11}))?\n$/.exec(
       stdout,
     )?.groups
-  if (!match) throw new OperationError(`the step at work reads ${JSON.stringify(stdout)}, which names none`)
-  const { unit = '', run = '', part = '', since = '', now, printedAt } = match
-  const secondsSince = (time: string) => Math.max(0, Number(now) - Number(time))
+  if (!busyFields) throw new OperationError(`the step at work reads ${JSON.stringify(stdout)}, which names none`)
+  const { unit = '', run = '', part = '', since = '', now, printedAt } = busyFields
+  const secondsSince = (unixSeconds: string) => Math.max(0, Number(now) - Number(unixSeconds))
   return {
     unit,
     run: unescapeUnitName(run),
@@ -90,10 +90,10 @@ function stateOf(fields: ReadonlyMap<string, string>): NodeStepState {
   const exit = number(fields, 'exit')
   if (exit !== undefined) return { state: 'ended', exit, outputBytes }
 
-  const active = ['active', 'activating', 'reloading'].includes(fields.get('ActiveState') ?? '')
+  const isUnitActive = ['active', 'activating', 'reloading'].includes(fields.get('ActiveState') ?? '')
   const startRecord = fields.get('started')
   if (startRecord === undefined) {
-    if (active) {
+    if (isUnitActive) {
       if (fields.get('SubState') === 'exited')
         return { state: 'lost', reason: 'its unit ended without a result', outputBytes }
       return { state: 'running', since: undefined, outputBytes }
@@ -102,22 +102,22 @@ function stateOf(fields: ReadonlyMap<string, string>): NodeStepState {
   }
 
   const toLostState = (reason: string): NodeStepState => ({ state: 'lost', reason, outputBytes })
-  const [boot, invocation, , startedAt] = startRecord.split(' ')
-  if (boot !== fields.get('boot')) return toLostState('the node restarted while the step was running')
-  if (!active) return toLostState(`its unit is ${fields.get('ActiveState') ?? 'unknown'} and left no exit`)
+  const [startBootId, invocationId, , startedAt] = startRecord.split(' ')
+  if (startBootId !== fields.get('boot')) return toLostState('the node restarted while the step was running')
+  if (!isUnitActive) return toLostState(`its unit is ${fields.get('ActiveState') ?? 'unknown'} and left no exit`)
   if (fields.get('SubState') === 'exited') return toLostState('its unit ended without leaving an exit')
-  const liveInvocation = fields.get('InvocationID')
-  if (liveInvocation && invocation !== 'none' && liveInvocation !== invocation)
+  const liveInvocationId = fields.get('InvocationID')
+  if (liveInvocationId && invocationId !== 'none' && liveInvocationId !== invocationId)
     return toLostState('its unit was started a second time by somebody else')
   // The time since the step's last output. It is negative if the node's clock was set back.
   const silentSeconds = Number(fields.get('silent'))
   return { state: 'running', since: Number(startedAt), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
 }
 
-function number(fields: ReadonlyMap<string, string>, key: string): number | undefined {
-  const text = fields.get(key)
-  if (text === undefined) return undefined
-  if (!/^\s*\d+\s*$/.test(text))
-    throw new OperationError(`a step's ${key} reads ${JSON.stringify(text)}, which is no number`)
-  return Number(text)
+function number(fields: ReadonlyMap<string, string>, fieldName: string): number | undefined {
+  const fieldText = fields.get(fieldName)
+  if (fieldText === undefined) return undefined
+  if (!/^\s*\d+\s*$/.test(fieldText))
+    throw new OperationError(`a step's ${fieldName} reads ${JSON.stringify(fieldText)}, which is no number`)
+  return Number(fieldText)
 }

@@ -38,38 +38,38 @@ export function chooseSudoMode(
 export function detectSudoError(
   node: string,
   user: string,
-  sudo: SudoMode,
-  output: string,
+  sudoMode: SudoMode,
+  stderr: string,
 ): SudoRefusedError | undefined {
-  if (sudo === 'none') return undefined
-  const refuse = (message: string, ...suggestions: Suggestion[]) =>
+  if (sudoMode === 'none') return undefined
+  const buildRefusal = (message: string, ...suggestions: Suggestion[]) =>
     new SudoRefusedError(node, { what: message, state: 'Nothing was run there.', next: suggestions })
   // sudo reads these files in alphabetical order and the last matching line wins, hence the `zz-` prefix.
-  const suggestSudoers = (line: string) =>
-    suggest`on ${node}, as root, allow it:  echo ${line} >>/etc/sudoers.d/zz-dcosctl`
-  const allow = suggestSudoers(`${user} ALL=(ALL) NOPASSWD: ALL`)
-  if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(output))
-    return refuse(`${user} may not use sudo on ${node}`, allow)
-  if (/must have a tty/i.test(output))
-    return refuse(
+  const suggestSudoers = (sudoersLine: string) =>
+    suggest`on ${node}, as root, allow it:  echo ${sudoersLine} >>/etc/sudoers.d/zz-dcosctl`
+  const allowSuggestion = suggestSudoers(`${user} ALL=(ALL) NOPASSWD: ALL`)
+  if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(stderr))
+    return buildRefusal(`${user} may not use sudo on ${node}`, allowSuggestion)
+  if (/must have a tty/i.test(stderr))
+    return buildRefusal(
       `sudo on ${node} requires a terminal for ${user} (requiretty), which dcosctl never opens`,
       suggestSudoers(`Defaults:${user} !requiretty`),
     )
   if (
-    sudo === 'with-password' &&
-    (hasSudoPromptedTwice(output) || /incorrect password|no password was provided/i.test(output))
+    sudoMode === 'with-password' &&
+    (hasSudoPromptedTwice(stderr) || /incorrect password|no password was provided/i.test(stderr))
   )
-    return refuse(
+    return buildRefusal(
       `sudo on ${node} does not take the password given for ${user}`,
       'correct what `ssh.sudoPassword` in the cluster file points to',
     )
-  if (/password is required|terminal is required|askpass/i.test(output))
-    return refuse(
+  if (/password is required|terminal is required|askpass/i.test(stderr))
+    return buildRefusal(
       `sudo on ${node} requires a password for ${user}`,
-      allow,
+      allowSuggestion,
       'or set `ssh.sudoPassword` in the cluster file',
     )
-  if (/sudo['’:]*\s.*(no such file|not found)/i.test(output))
-    return refuse(`there is no sudo on ${node}`, 'install it there, or log in as root')
+  if (/sudo['’:]*\s.*(no such file|not found)/i.test(stderr))
+    return buildRefusal(`there is no sudo on ${node}`, 'install it there, or log in as root')
   return undefined
 }

@@ -4,23 +4,23 @@ import type { SshConnection } from './connection.ts'
 
 const carriers = new WeakMap<Duplex, SshConnection>()
 
-export function rememberTunnelSshConnection(ssh: SshConnection, connection: Duplex): Duplex {
-  carriers.set(connection, ssh)
-  return connection
+export function rememberTunnelSshConnection(sshConnection: SshConnection, tunnel: Duplex): Duplex {
+  carriers.set(tunnel, sshConnection)
+  return tunnel
 }
 
-export const getTunnelSshConnection = (connection: Duplex): SshConnection | undefined => carriers.get(connection)
+export const getTunnelSshConnection = (tunnel: Duplex): SshConnection | undefined => carriers.get(tunnel)
 
 /**
  * Awaits a request to a service, and reports an SSH failure as such. To the client, a lost or stalled SSH connection
  * looks like a service that hangs up or stays silent.
- * @throws SshConnectionLostError or NodeUnreachableError in that case, otherwise whatever `conversation` throws
+ * @throws SshConnectionLostError or NodeUnreachableError in that case, otherwise whatever `pendingRequest` throws
  */
-export async function withSshFailureDetection<T>(connection: Duplex, conversation: Promise<T>): Promise<T> {
+export async function withSshFailureDetection<T>(tunnel: Duplex, pendingRequest: Promise<T>): Promise<T> {
   const startedAt = performance.now()
   try {
-    return await conversation
+    return await pendingRequest
   } catch (error) {
-    throw (await getTunnelSshConnection(connection)?.troubleSince(startedAt)) ?? error
+    throw (await getTunnelSshConnection(tunnel)?.troubleSince(startedAt)) ?? error
   }
 }

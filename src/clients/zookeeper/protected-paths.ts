@@ -18,7 +18,7 @@ export function isRestorablePath(path: ByteString, chroot = ''): boolean {
   if (isAtOrBelow(path, dcosctlZnodePath)) return false
   const serverPath = chroot + path
   if (isAtOrBelow(serverPath, zookeeperSystemPath)) return serverPath.startsWith(quotas)
-  return !mesosLogReplicaZnodePaths.some(root => path !== root && isAtOrBelow(path, root))
+  return !mesosLogReplicaZnodePaths.some(replicaRoot => path !== replicaRoot && isAtOrBelow(path, replicaRoot))
 }
 
 export const belongsToQuota = (path: ByteString, chroot = ''): boolean => (chroot + path).startsWith(quotas)

@@ -41,7 +41,7 @@ const text = ({ perms, scheme, id }: Acl): string => `${perms} ${scheme} ${id}`
 /** True if both ACLs have the same entries, in any order. */
 export function isSameAcl(acl: readonly Acl[], otherAcl: readonly Acl[]): boolean {
   if (acl === otherAcl) return true
-  const entries = new Set(acl.map(text))
-  const otherEntries = new Set(otherAcl.map(text))
-  return entries.size === otherEntries.size && [...entries].every(entry => otherEntries.has(entry))
+  const entryTexts = new Set(acl.map(text))
+  const otherEntryTexts = new Set(otherAcl.map(text))
+  return entryTexts.size === otherEntryTexts.size && [...entryTexts].every(entryText => otherEntryTexts.has(entryText))
 }

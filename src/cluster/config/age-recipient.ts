@@ -12,14 +12,14 @@ const keyBytesByPrefix: ReadonlyMap<string, number> = new Map([
 ])
 
 /** Returns why backups can't be encrypted for this recipient, or undefined if they can. */
-export function findRecipientProblem(text: string): string | undefined {
+export function findRecipientProblem(recipient: string): string | undefined {
   const typoMessage = 'has a typo; copy it again from:  age-keygen -y KEY-FILE'
-  const decodedKey = bech32.decodeUnsafe(text, false)
+  const decodedKey = bech32.decodeUnsafe(recipient, false)
   if (!decodedKey) return typoMessage
   const expectedBytes = keyBytesByPrefix.get(decodedKey.prefix)
   if (expectedBytes === undefined) return "needs a plugin of age, which dcosctl can't run; use a key from age-keygen"
-  const key = bech32.fromWordsUnsafe(decodedKey.words)
-  return key && key.length === expectedBytes ? undefined : typoMessage
+  const keyBytes = bech32.fromWordsUnsafe(decodedKey.words)
+  return keyBytes && keyBytes.length === expectedBytes ? undefined : typoMessage
 }
 
 /**
@@ -27,13 +27,13 @@ export function findRecipientProblem(text: string): string | undefined {
  * @throws DcosctlError USAGE if one is invalid
  */
 export function assertValidRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
-  const mistakes = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
+  const mistakeLines = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
     const reason = findRecipientProblem(recipient)
     return reason === undefined ? [] : `  encryption[${index}] ${reason}`
   })
-  if (mistakes.length === 0) return
+  if (mistakeLines.length === 0) return
   throw usageError(
-    ["Backups can't be encrypted as the cluster file says:", ...mistakes],
+    ["Backups can't be encrypted as the cluster file says:", ...mistakeLines],
     'correct `encryption` in the cluster file, then try again',
   )
 }

@@ -38,8 +38,8 @@ const namings: readonly ((server: ZookeeperAddress) => string)[] = [
 /** Names all servers in the first way that tells them apart. */
 export function nameServers(servers: readonly ZookeeperAddress[]): NamedServer[] {
   const names = namings
-    .map(naming => servers.map(server => toNodeName(naming(server))))
-    .find(candidates => new Set(candidates).size === servers.length && !candidates.includes(''))
+    .map(nameServer => servers.map(server => toNodeName(nameServer(server))))
+    .find(candidateNames => new Set(candidateNames).size === servers.length && !candidateNames.includes(''))
   return servers.map((server, index) => ({
     ...server,
     name: names?.[index] ?? `server-${index + 1}`,

@@ -22,21 +22,21 @@ export function parseDuration(text: string): number | undefined {
 /** Formats seconds for people: 90 becomes `1 min 30 s`. */
 export function formatDuration(seconds: number): string {
   const wholeSeconds = Math.round(seconds)
-  const parts = [
+  const amountsWithUnits = [
     [Math.floor(wholeSeconds / 3600), 'h'],
     [Math.floor((wholeSeconds % 3600) / 60), 'min'],
     [wholeSeconds % 60, 's'],
   ] as const
-  const partTexts = parts.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
+  const partTexts = amountsWithUnits.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
   return partTexts.length > 0 ? partTexts.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
 }
 
 /** Formats the time since `time` in its largest units: `3 d 2 h`, `1 h 5 min`. */
 export function formatAge(time: string | Date, now: Date, maxUnits = 2): string {
-  const seconds = Math.max(0, (now.getTime() - new Date(time).getTime()) / 1000)
-  const days = Math.floor(seconds / units.d)
-  const hours = Math.floor((seconds % units.d) / units.h)
-  const ageText = days === 0 ? formatDuration(seconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`
+  const ageSeconds = Math.max(0, (now.getTime() - new Date(time).getTime()) / 1000)
+  const days = Math.floor(ageSeconds / units.d)
+  const hours = Math.floor((ageSeconds % units.d) / units.h)
+  const ageText = days === 0 ? formatDuration(ageSeconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`
   return ageText
     .split(' ')
     .slice(0, 2 * maxUnits)

@@ -13,68 +13,68 @@ import type { EnsembleMember } from './schema.ts'
 export function applyMemberEdit(
   members: readonly EnsembleMember[],
   name: NodeName,
-  { donor = name, ...keys }: MemberEdit,
+  { donor = name, ...editedFields }: MemberEdit,
 ): EnsembleMember {
-  const template = members.find(member => member.name === donor)
-  if (!template) throw new OperationError(`the cluster file has no member ${donor}`)
-  const { port, user, jump, unit, start, runAs, config, dataDir, dataLogDir, clientPort, loopback } = template
+  const donorMember = members.find(member => member.name === donor)
+  if (!donorMember) throw new OperationError(`the cluster file has no member ${donor}`)
+  const { port, user, jump, unit, start, runAs, config, dataDir, dataLogDir, clientPort, loopback } = donorMember
   const oldEntry = members.find(member => member.name === name) ?? { name, address: '', port, user, jump }
-  const installation = { unit, start, runAs, config, dataDir, dataLogDir, clientPort, loopback }
-  // The first `keys` only gives a new entry the usual order.
-  const entry = { ...oldEntry, ...keys, ...installation, ...keys }
-  const defaults = {
-    observer: entry.observer || undefined,
-    dataLogDir: entry.dataLogDir === entry.dataDir ? undefined : entry.dataLogDir,
+  const installationFields = { unit, start, runAs, config, dataDir, dataLogDir, clientPort, loopback }
+  // The first `editedFields` only gives a new entry the usual order.
+  const mergedEntry = { ...oldEntry, ...editedFields, ...installationFields, ...editedFields }
+  const normalizedFields = {
+    observer: mergedEntry.observer || undefined,
+    dataLogDir: mergedEntry.dataLogDir === mergedEntry.dataDir ? undefined : mergedEntry.dataLogDir,
   }
   // JSON leaves out what is undefined.
-  return JSON.parse(JSON.stringify({ ...entry, ...defaults }))
+  return JSON.parse(JSON.stringify({ ...mergedEntry, ...normalizedFields }))
 }
 
-export function parseMembers(text: string): readonly EnsembleMember[] {
-  const result = parseClusterFile(text)
-  if ('findings' in result)
-    throw new OperationError(result.findings.map(({ path, says }) => `${path} ${says}`).join('; '))
-  const { members = [] } = result.file
+export function parseMembers(fileText: string): readonly EnsembleMember[] {
+  const parseResult = parseClusterFile(fileText)
+  if ('findings' in parseResult)
+    throw new OperationError(parseResult.findings.map(({ path, says }) => `${path} ${says}`).join('; '))
+  const { members = [] } = parseResult.file
   return members
 }
 
 /** @throws OperationError if the file is written in a way that this can't edit */
-export function editMemberInText(text: string, name: NodeName, edit: MemberEdit | null): string {
-  const members = parseMembers(text)
-  const oldEntry = members.find(member => member.name === name)
-  const newEntry = edit ? applyMemberEdit(members, name, edit) : undefined
-  if (isDeepStrictEqual(oldEntry, newEntry)) return text
-  const index = oldEntry ? members.indexOf(oldEntry) : members.length
-  const list = parseDocument(text).get('members', true)
+export function editMemberInText(fileText: string, memberName: NodeName, edit: MemberEdit | null): string {
+  const members = parseMembers(fileText)
+  const oldEntry = members.find(member => member.name === memberName)
+  const newEntry = edit ? applyMemberEdit(members, memberName, edit) : undefined
+  if (isDeepStrictEqual(oldEntry, newEntry)) return fileText
+  const entryIndex = oldEntry ? members.indexOf(oldEntry) : members.length
+  const list = parseDocument(fileText).get('members', true)
   if (!isSeq(list) || list.flow) throw new OperationError('`members` is no list with a dash before each entry')
-  const { start, end, dash, item } = locateEntry(text, list, Math.min(index, members.length - 1))
-  const lineBreak = text.includes('\r\n') ? '\r\n' : '\n'
-  const lines = newEntry ? formatEntry(newEntry, oldEntry && { item, entry: oldEntry }) : []
-  const dashComments = (oldEntry && newEntry && text.slice(start, item.range?.[0]).match(/#.*/g)) || []
-  const entryText = [...dashComments, ...lines]
+  const { start, end, dash, item } = locateEntry(fileText, list, Math.min(entryIndex, members.length - 1))
+  const lineBreak = fileText.includes('\r\n') ? '\r\n' : '\n'
+  const entryLines = newEntry ? formatEntry(newEntry, oldEntry && { item, entry: oldEntry }) : []
+  const dashComments = (oldEntry && newEntry && fileText.slice(start, item.range?.[0]).match(/#.*/g)) || []
+  const entryText = [...dashComments, ...entryLines]
     .map((line, i) => `${i === 0 ? dash : ' '.repeat(dash.length)}${line}${lineBreak}`)
     .join('')
-  const head = text.slice(0, oldEntry ? start : end)
-  const newText = head + (head.endsWith('\n') ? '' : lineBreak) + entryText + text.slice(end)
-  if (isDeepStrictEqual(parseMembers(newText), members.toSpliced(index, 1, ...(newEntry ? [newEntry] : []))))
+  const textBefore = fileText.slice(0, oldEntry ? start : end)
+  const newText = textBefore + (textBefore.endsWith('\n') ? '' : lineBreak) + entryText + fileText.slice(end)
+  if (isDeepStrictEqual(parseMembers(newText), members.toSpliced(entryIndex, 1, ...(newEntry ? [newEntry] : []))))
     return newText
   throw new OperationError('other entries would change too, as through an alias')
 }
 
 /** Returns the offsets of an entry's whole lines, without the comments and blank lines that follow it. */
 function locateEntry(
-  text: string,
-  list: YAMLSeq,
+  fileText: string,
+  yamlMembers: YAMLSeq,
   index: number,
 ): { start: number; end: number; dash: string; item: YAMLMap } {
-  const item = list.items[index]
+  const item = yamlMembers.items[index]
   if (!isMap(item) || !item.range) throw new OperationError('an entry of `members` is an alias')
   const [valueStart, valueEnd] = item.range
-  const dashMatch = [...text.slice(0, valueStart).matchAll(/^ *-(?=\s)/gm)].at(-1)
-  const lineEnd = text.indexOf('\n', text.slice(0, valueEnd).trimEnd().length)
+  const dashMatch = [...fileText.slice(0, valueStart).matchAll(/^ *-(?=\s)/gm)].at(-1)
+  const lineEnd = fileText.indexOf('\n', fileText.slice(0, valueEnd).trimEnd().length)
   return {
     start: dashMatch?.index ?? 0,
-    end: lineEnd < 0 ? text.length : lineEnd + 1,
+    end: lineEnd < 0 ? fileText.length : lineEnd + 1,
     dash: `${dashMatch?.[0]} `,
     item,
   }

@@ -22,8 +22,8 @@ export function getCurrentUser(environment: NodeJS.ProcessEnv): CurrentUser {
   return { uid, sudoUid: uid === 0 ? sudoUid : undefined }
 }
 
-export const hasTrustedOwner = ({ uid }: Pick<FileFacts, 'uid'>, account: CurrentUser): boolean =>
-  uid === 0 || uid === account.uid || uid === account.sudoUid
+export const hasTrustedOwner = ({ uid }: Pick<FileFacts, 'uid'>, currentUser: CurrentUser): boolean =>
+  uid === 0 || uid === currentUser.uid || uid === currentUser.sudoUid
 
 /** Returns why a cluster file found in the current folder can't be trusted, or undefined if it can. */
 export function findWhyAutoFoundConfigIsUntrusted(file: FileFacts, account: CurrentUser): string | undefined {

@@ -14,23 +14,23 @@ const maxFileBytes = 1024 * 1024
  */
 export async function loadAgeDecrypter(path: string): Promise<DecryptStream> {
   const { createAgeDecrypter, isValidAgeIdentity } = await import('../../store/age.ts')
-  const refuse = (reason: string, ...suggestions: readonly Suggestion[]) =>
+  const buildRefusal = (reason: string, ...suggestions: readonly Suggestion[]) =>
     usageError(`${path} can't be used as an age identity: ${reason}.`, ...suggestions)
   const { text } = await readTextFile(path, maxFileBytes).catch((error: unknown) => {
-    throw refuse(errorMessage(error))
+    throw buildRefusal(errorMessage(error))
   })
   const lines = text.split('\n').map(line => line.trim())
-  const keys = lines.filter(line => line.startsWith('AGE-SECRET-KEY-')).map(line => new Secret(line))
+  const secretKeys = lines.filter(line => line.startsWith('AGE-SECRET-KEY-')).map(line => new Secret(line))
   // Skip invalid keys, so that one damaged line doesn't keep the others from decrypting a backup.
-  const validKeys = keys.filter(isValidAgeIdentity)
+  const validKeys = secretKeys.filter(isValidAgeIdentity)
   if (validKeys.length > 0) return createAgeDecrypter(...validKeys)
-  if (keys.length > 0) throw refuse('its key has a typo or is incomplete')
+  if (secretKeys.length > 0) throw buildRefusal('its key has a typo or is incomplete')
   if (/^(age-encryption\.org\/|-----BEGIN AGE ENCRYPTED FILE)/.test(text))
-    throw refuse('it is encrypted itself', suggest`decrypt it first:  (umask 077; age -d -o plain.key ${path})`)
+    throw buildRefusal('it is encrypted itself', suggest`decrypt it first:  (umask 077; age -d -o plain.key ${path})`)
   if (lines.some(line => line.startsWith('AGE-PLUGIN-')))
-    throw refuse(
+    throw buildRefusal(
       "its key needs a plugin of age, which dcosctl can't run",
       suggest`see for which other keys the backup is encrypted:  dcosctl backup show NAME`,
     )
-  throw refuse('it has no line that begins with AGE-SECRET-KEY-')
+  throw buildRefusal('it has no line that begins with AGE-SECRET-KEY-')
 }

@@ -7,10 +7,10 @@ import { listZookeeperSecretSources } from './zookeeper-secrets.ts'
 const minSecretLength = 6
 
 /** Returns the forms that a value can take in a log: plain, JSON-escaped and URL-encoded. */
-const listEncodings = (value: string): readonly string[] => [
-  value,
-  JSON.stringify(value).slice(1, -1),
-  encodeURIComponent(value),
+const listEncodings = (secretText: string): readonly string[] => [
+  secretText,
+  JSON.stringify(secretText).slice(1, -1),
+  encodeURIComponent(secretText),
 ]
 
 /**
@@ -23,11 +23,11 @@ export async function listKnownSecrets(
 ): Promise<readonly string[]> {
   const secrets = await Promise.all([
     ...(ssh.sudoPassword ? [readSecret('The sudo password', ssh.sudoPassword, environment)] : []),
-    ...listZookeeperSecretSources(zookeeper).map(([key, source]) => readSecret(key, source, environment)),
+    ...listZookeeperSecretSources(zookeeper).map(([key, secretSource]) => readSecret(key, secretSource, environment)),
   ])
-  const { AWS_SECRET_ACCESS_KEY: key = '', AWS_SESSION_TOKEN: token = '' } = environment
-  const values = [...secrets.map(secret => secret.reveal()), key, token]
+  const { AWS_SECRET_ACCESS_KEY: awsSecretKey = '', AWS_SESSION_TOKEN: awsSessionToken = '' } = environment
+  const secretTexts = [...secrets.map(secret => secret.reveal()), awsSecretKey, awsSessionToken]
   // ZooKeeper credentials are `user:password`, so also redact the password alone.
-  const variants = values.flatMap(value => [value, value.slice(value.indexOf(':') + 1)])
-  return [...new Set(variants.flatMap(listEncodings))].filter(({ length }) => length >= minSecretLength)
+  const secretVariants = secretTexts.flatMap(secretText => [secretText, secretText.slice(secretText.indexOf(':') + 1)])
+  return [...new Set(secretVariants.flatMap(listEncodings))].filter(({ length }) => length >= minSecretLength)
 }

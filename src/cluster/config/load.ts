@@ -40,31 +40,31 @@ type ParseResult =
 
 /** Returns the parsed file with defaults filled in, or all of its errors. Pure. */
 export function parseClusterFile(text: string): ParseResult {
-  const tooLarge = findConfigTooLargeProblem(text)
-  if (tooLarge !== undefined) return { findings: [{ line: 1, path: '', says: tooLarge }] }
+  const sizeProblem = findConfigTooLargeProblem(text)
+  if (sizeProblem !== undefined) return { findings: [{ line: 1, path: '', says: sizeProblem }] }
   const document = parseYamlWithLocations(text)
   if ('mistakes' in document) {
     const mistakes = document.mistakes.map(mistake => ({ path: '', ...mistake }))
     return { findings: truncateProblemList(mistakes, count => ({ line: 1, path: '', says: `and ${count} more` })) }
   }
   if (document.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
-  const toProblem = (path: ValuePath, message: string): ConfigProblem => ({
-    line: document.lineOf(path),
-    path: formatValuePath(path),
+  const toProblem = (valuePath: ValuePath, message: string): ConfigProblem => ({
+    line: document.lineOf(valuePath),
+    path: formatValuePath(valuePath),
     says: message,
   })
-  const tooMany = findTooManyMastersProblem(document.value)
-  if (tooMany !== undefined) return { findings: [toProblem(['masters'], tooMany)] }
+  const masterCountProblem = findTooManyMastersProblem(document.value)
+  if (masterCountProblem !== undefined) return { findings: [toProblem(['masters'], masterCountProblem)] }
   const parseResult = chooseSchema(document.value).safeParse(document.value)
-  const locateProblems = (mistake: readonly ValueProblem[]) =>
-    byLine(truncateProblemList(mistake, andMore).map(({ path, text }) => toProblem(path, text)))
+  const locateProblems = (valueProblems: readonly ValueProblem[]) =>
+    byLine(truncateProblemList(valueProblems, andMore).map(({ path, text }) => toProblem(path, text)))
   if (!parseResult.success) {
     const mistakes = withUnicodeSpaceErrors(text, locateProblems(parseResult.error.issues.flatMap(issueToProblems)))
     return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
   }
   const violations = findClusterFileRuleViolations(parseResult.data)
-  const errors = violations.filter(({ isWarning }) => !isWarning)
-  if (errors.length > 0) return { findings: locateProblems(errors) }
+  const fatalViolations = violations.filter(({ isWarning }) => !isWarning)
+  if (fatalViolations.length > 0) return { findings: locateProblems(fatalViolations) }
   const alterations = [...findClampedDurations(document.value, parseResult.data), ...findGarbledValues(document.value)]
   return { file: parseResult.data, warnings: locateProblems([...violations, ...alterations]) }
 }
@@ -95,7 +95,7 @@ function findGarbledValues(value: unknown, path: ValuePath = []): ValueProblem[]
   return entries.flatMap(([key, child]) => findGarbledValues(child, [...path, key]))
 }
 
-const andMore = (count: number) => ({ path: [], text: `and ${count} more` })
+const andMore = (omittedCount: number) => ({ path: [], text: `and ${omittedCount} more` })
 
 export interface ConfigLocation {
   readonly path: string
@@ -107,18 +107,18 @@ export interface ConfigLocation {
 
 /** Returns the paths to try for the cluster file. The first that exists wins. */
 export function listConfigLocations(
-  flag: string | undefined,
+  configFlag: string | undefined,
   environment: NodeJS.ProcessEnv,
   cwd: string,
 ): readonly ConfigLocation[] {
-  const givenPath = flag ?? environment.DCOSCTL_CONFIG
+  const givenPath = configFlag ?? environment.DCOSCTL_CONFIG
   if (givenPath) return [{ path: isAbsolute(givenPath) ? givenPath : resolve(cwd, givenPath), isFound: false }]
   // The XDG specification ignores relative paths; one would lead into the current folder.
-  const { XDG_CONFIG_HOME: set, HOME: userHome } = environment
-  const home = set?.startsWith('/') ? set : join(userHome?.startsWith('/') ? userHome : '/', '.config')
+  const { XDG_CONFIG_HOME: xdgHome, HOME: userHome } = environment
+  const configHome = xdgHome?.startsWith('/') ? xdgHome : join(userHome?.startsWith('/') ? userHome : '/', '.config')
   return [
     { path: join(cwd, 'dcosctl.yaml'), isFound: true },
-    { path: join(home, 'dcosctl', 'config.yaml'), isFound: false },
+    { path: join(configHome, 'dcosctl', 'config.yaml'), isFound: false },
   ]
 }
 
@@ -134,32 +134,32 @@ export const getClusterFileText = (file: ClusterFile): string => sources.get(fil
  * @throws DcosctlError USAGE if the file is missing, has mistakes, or may be somebody else's
  */
 export async function loadClusterFile(
-  places: readonly ConfigLocation[],
-  account: CurrentUser = getCurrentUser(process.env),
+  locations: readonly ConfigLocation[],
+  currentUser: CurrentUser = getCurrentUser(process.env),
 ): Promise<{ readonly path: string; readonly file: ClusterFile; readonly warnings: readonly string[] }> {
-  for (const location of places) {
+  for (const location of locations) {
     const { path } = location
-    const decodedFile = await readIfExists(location, account)
+    const decodedFile = await readIfExists(location, currentUser)
     if (decodedFile === undefined) continue
     const { text, problem } = decodedFile
     const parseResult = parseClusterFile(text)
     if ('file' in parseResult) {
       sources.set(parseResult.file, { path, text })
-      const warnings = parseResult.warnings.map(mistake => `Warning: ${path}, ${formatProblem(mistake)}.`)
+      const warnings = parseResult.warnings.map(warning => `Warning: ${path}, ${formatProblem(warning)}.`)
       return { path, file: parseResult.file, warnings }
     }
     // In a file that is no text at all, the parser's findings are noise.
     const shownFindings = problem && text.includes('\0') ? [] : parseResult.findings
-    const list = [...(problem ? [{ path: '', ...problem }] : []), ...shownFindings].map(
+    const mistakeLines = [...(problem ? [{ path: '', ...problem }] : []), ...shownFindings].map(
       mistake => `  ${formatProblem(mistake)}`,
     )
     throw usageError(
-      [`${path} has ${list.length === 1 ? 'a mistake' : `${list.length} mistakes`}:`, ...list],
+      [`${path} has ${mistakeLines.length === 1 ? 'a mistake' : `${mistakeLines.length} mistakes`}:`, ...mistakeLines],
       `edit ${path}, then try again`,
     )
   }
   throw usageError(
-    `There is no cluster file: looked for ${places.map(({ path }) => path).join(' and ')}.`,
+    `There is no cluster file: looked for ${locations.map(({ path }) => path).join(' and ')}.`,
     suggest`write one:  dcosctl init --master HOST`,
     suggest`or name it:  --config FILE`,
   )
@@ -173,18 +173,18 @@ const maxBytes = 16 * 1024 * 1024
 async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentUser): Promise<DecodedText | undefined> {
   try {
     // Without O_NONBLOCK, opening somebody's named pipe would wait until they write to it.
-    const file = await open(path, isFound ? constants.O_RDONLY | constants.O_NONBLOCK : constants.O_RDONLY)
+    const fileHandle = await open(path, isFound ? constants.O_RDONLY | constants.O_NONBLOCK : constants.O_RDONLY)
     try {
-      const fileStats = await file.stat()
+      const fileStats = await fileHandle.stat()
       const linkStats = isFound ? await lstat(path) : fileStats
       const reason = isFound
         ? (findWhyAutoFoundConfigIsUntrusted(fileStats, account) ??
           (hasTrustedOwner(linkStats, account) ? undefined : 'it is a link made by somebody else'))
         : findWhyNamedConfigIsUntrusted(fileStats)
       if (reason !== undefined) throw unsafeFileError(path, reason, isFound, (fileStats.mode & 0o022) !== 0)
-      return decodeText(await readWithSizeLimit(file, maxBytes))
+      return decodeText(await readWithSizeLimit(fileHandle, maxBytes))
     } finally {
-      await file.close()
+      await fileHandle.close()
     }
   } catch (error) {
     if (error instanceof DcosctlError) throw error
@@ -197,10 +197,10 @@ async function readIfExists({ path, isFound }: ConfigLocation, account: CurrentU
  * Creates the error for a cluster file that can't be trusted. The path is quoted in the hints, because someone else may
  * have put shell code in the folder's name.
  */
-const unsafeFileError = (path: string, reason: string, isFound: boolean, isOpen: boolean): DcosctlError =>
+const unsafeFileError = (path: string, reason: string, isFound: boolean, isWritableByOthers: boolean): DcosctlError =>
   usageError(
     `The cluster file ${path} is not used: ${reason}. It can name commands that dcosctl runs as you.`,
-    ...(isOpen ? [suggest`read it, then keep others from writing it:  chmod go-w ${path}`] : []),
+    ...(isWritableByOthers ? [suggest`read it, then keep others from writing it:  chmod go-w ${path}`] : []),
     ...(isFound ? [suggest`read it, then name it:  --config ${path}`, 'or go to another folder'] : []),
   )
 
@@ -248,22 +248,22 @@ const maxEntries = 100_000
 
 /** Returns why the file is so large that checking it would take minutes, or undefined if it is not. */
 function findConfigTooLargeProblem(text: string): string | undefined {
-  let entries = 0
+  let entryCount = 0
   for (const separator of ['\n', ','])
-    for (let offset = text.indexOf(separator); offset !== -1; offset = text.indexOf(separator, offset + 1)) entries++
-  if (entries <= maxEntries)
+    for (let offset = text.indexOf(separator); offset !== -1; offset = text.indexOf(separator, offset + 1)) entryCount++
+  if (entryCount <= maxEntries)
     return hasMoreYamlTokensThan(text, maxTokens)
       ? `the file has more than ${maxTokens} words and brackets. That is too much for a cluster file`
       : undefined
-  const size = `${(text.length / 1e6).toFixed(1)} MB and ${entries} entries`
-  return `the file has ${size}. That is too much for a cluster file, which has at most ${maxEntries} entries`
+  const sizeText = `${(text.length / 1e6).toFixed(1)} MB and ${entryCount} entries`
+  return `the file has ${sizeText}. That is too much for a cluster file, which has at most ${maxEntries} entries`
 }
 
 /** The limit on YAML tokens in a cluster file. An entry has up to five. */
 const maxTokens = 5 * maxEntries
 
 /** Keeps the first problems and counts the rest, because finding the line of each one is slow. */
-function truncateProblemList<T>(problems: readonly T[], describeRest: (count: number) => T): readonly T[] {
+function truncateProblemList<T>(problems: readonly T[], describeRest: (omittedCount: number) => T): readonly T[] {
   return problems.length <= maxProblems
     ? problems
     : [...problems.slice(0, maxProblems), describeRest(problems.length - maxProblems)]

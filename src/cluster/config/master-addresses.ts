@@ -20,24 +20,24 @@ export interface EditedClusterFile {
 
 /**
  * Returns the cluster file with the new addresses, or undefined if it has them already. Nothing is written yet.
- * @param values those of `--new-address`: `m1=10.0.0.5`, also several with commas between them
+ * @param newAddressFlags those of `--new-address`: `m1=10.0.0.5`, also several with commas between them
  * @throws DcosctlError USAGE; REFUSED if the file can't be rewritten
  */
 export async function changeMasterAddresses(
   { path, file }: { readonly path: string; readonly file: ClusterFile },
-  values: readonly string[],
+  newAddressFlags: readonly string[],
 ): Promise<EditedClusterFile | undefined> {
-  const addressByName = parseNewAddresses(values, file)
+  const addressByName = parseNewAddresses(newAddressFlags, file)
   const changes = file.masters.flatMap(({ name, address: from }, index) => {
     const to = addressByName.get(name) ?? from
     return to === from ? [] : [{ name, index, from, to }]
   })
   if (changes.length === 0) return undefined
   const oldText = getClusterFileText(file)
-  const findWritable = async () => {
-    const writable = await openForRewrite(path)
-    if (writable.text !== oldText) throw new OperationError('it has just changed, or is not plain UTF-8')
-    return writable
+  const openIfUnchanged = async () => {
+    const writableFile = await openForRewrite(path)
+    if (writableFile.text !== oldText) throw new OperationError('it has just changed, or is not plain UTF-8')
+    return writableFile
   }
   const refuse = (error: unknown): never => {
     throw refusedError(
@@ -45,49 +45,49 @@ export async function changeMasterAddresses(
       'change the cluster file yourself, or a copy of it, and leave out --new-address',
     )
   }
-  await findWritable().catch(refuse)
+  await openIfUnchanged().catch(refuse)
 
   const document = parseDocument(oldText)
-  const text = changes.reduceRight((editedText, { name, index, to }) => {
-    const node = document.getIn(['masters', index, 'address'], true)
-    if (!isScalar(node) || !node.range) return refuse(new OperationError(`the address of ${name} is an alias`))
-    const quote = /^['"]?/.exec(oldText.slice(node.range[0]))?.[0]
-    return editedText.slice(0, node.range[0]) + quote + to + quote + editedText.slice(node.range[1])
+  const newText = changes.reduceRight((editedText, { name, index, to }) => {
+    const yamlNode = document.getIn(['masters', index, 'address'], true)
+    if (!isScalar(yamlNode) || !yamlNode.range) return refuse(new OperationError(`the address of ${name} is an alias`))
+    const quote = /^['"]?/.exec(oldText.slice(yamlNode.range[0]))?.[0]
+    return editedText.slice(0, yamlNode.range[0]) + quote + to + quote + editedText.slice(yamlNode.range[1])
   }, oldText)
-  const parseResult = parseClusterFile(text)
+  const parseResult = parseClusterFile(newText)
   if ('findings' in parseResult)
     throw usageError(
       `With --new-address, the cluster file is wrong: ${parseResult.findings.map(finding => `${finding.path} ${finding.says}`).join('; ')}.`,
     )
   const oldAddresses = changes.map(({ from }) => from)
   const { masters, ...otherSettings } = parseResult.file
-  const words = JSON.stringify([otherSettings, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
-  const left = oldAddresses.find(address => words.includes(address))
-  if (left) refuse(new OperationError(`it has ${left} in another place too, such as \`host\` or \`jump\``))
+  const addressWords = JSON.stringify([otherSettings, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
+  const leftover = oldAddresses.find(oldAddress => addressWords.includes(oldAddress))
+  if (leftover) refuse(new OperationError(`it has ${leftover} in another place too, such as \`host\` or \`jump\``))
   return {
     file: parseResult.file,
     oldAddresses,
     note: `In ${path}, ${formatFullList(changes.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
     async save() {
-      await findWritable()
-        .then(({ save }) => save(text))
+      await openIfUnchanged()
+        .then(({ save }) => save(newText))
         .catch(refuse)
     },
   }
 }
 
-function parseNewAddresses(values: readonly string[], { masters }: ClusterFile): ReadonlyMap<NodeName, string> {
-  const names = masters.map(({ name }) => name)
+function parseNewAddresses(flagValues: readonly string[], { masters }: ClusterFile): ReadonlyMap<NodeName, string> {
+  const masterNames = masters.map(({ name }) => name)
   const addressByName = new Map<NodeName, string>()
-  for (const value of values.flatMap(list => list.split(','))) {
-    const [name = '', address = '', ...extraParts] = value.trim().split('=')
-    if (!names.includes(name) || !isIPv4(address) || extraParts.length > 0)
+  for (const assignment of flagValues.flatMap(flagValue => flagValue.split(','))) {
+    const [masterName = '', address = '', ...extraParts] = assignment.trim().split('=')
+    if (!masterNames.includes(masterName) || !isIPv4(address) || extraParts.length > 0)
       throw usageError(
-        `--new-address ${value} is not a master's name and an IPv4 address. The masters are ${formatFullList(names)}.`,
-        suggest`for example:  --new-address ${names[0] ?? 'MASTER'}=10.0.5.11`,
+        `--new-address ${assignment} is not a master's name and an IPv4 address. The masters are ${formatFullList(masterNames)}.`,
+        suggest`for example:  --new-address ${masterNames[0] ?? 'MASTER'}=10.0.5.11`,
       )
-    if (addressByName.has(name)) throw usageError(`--new-address names ${name} twice.`)
-    addressByName.set(name, address)
+    if (addressByName.has(masterName)) throw usageError(`--new-address names ${masterName} twice.`)
+    addressByName.set(masterName, address)
   }
   return addressByName
 }

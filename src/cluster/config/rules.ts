@@ -18,7 +18,7 @@ type Rule = (file: ClusterFile) => readonly BrokenRule[]
 /** The most masters in a cluster file. The DC/OS documentation goes up to 9: each master slows down every write. */
 const maxMasters = 9
 
-const describeMasterCount = (masters: number): string => `names ${masters} masters; DC/OS has 1, 3, 5, 7 or 9`
+const describeMasterCount = (masterCount: number): string => `names ${masterCount} masters; DC/OS has 1, 3, 5, 7 or 9`
 
 const numberOfMasters: Rule = ({ masters }) =>
   masters.length % 2 === 1 && masters.length <= maxMasters
@@ -40,28 +40,28 @@ export function findTooManyMastersProblem(file: unknown): string | undefined {
  */
 function uniqueNamesAndAddresses(
   { masters, nodes, bootstrap }: ClusterFile,
-  list: 'masters' | 'members',
+  listKey: 'masters' | 'members',
 ): readonly BrokenRule[] {
   const violations: BrokenRule[] = []
-  const firstUses = new Map<string, string>()
-  const requireUnique = (value: string, path: readonly (string | number)[]) => {
-    const firstUse = firstUses.get(value)
-    if (firstUse) violations.push({ path, text: `${value} is already used at ${firstUse}` })
-    else firstUses.set(value, path.join('.'))
+  const firstPathByValue = new Map<string, string>()
+  const requireUnique = (nameOrAddress: string, path: readonly (string | number)[]) => {
+    const firstUsePath = firstPathByValue.get(nameOrAddress)
+    if (firstUsePath) violations.push({ path, text: `${nameOrAddress} is already used at ${firstUsePath}` })
+    else firstPathByValue.set(nameOrAddress, path.join('.'))
   }
-  const name = (value: string, path: readonly (string | number)[]) => {
-    if (isIpv4Address(value))
-      violations.push({ path, text: `${value} looks like the address of another node`, isWarning: true })
-    requireUnique(value, path)
+  const checkName = (nodeName: string, path: readonly (string | number)[]) => {
+    if (isIpv4Address(nodeName))
+      violations.push({ path, text: `${nodeName} looks like the address of another node`, isWarning: true })
+    requireUnique(nodeName, path)
   }
   masters.forEach((master, index) => {
-    if (master.name !== master.address) name(master.name, [list, index, 'name'])
-    requireUnique(master.address, [list, index, 'address'])
+    if (master.name !== master.address) checkName(master.name, [listKey, index, 'name'])
+    requireUnique(master.address, [listKey, index, 'address'])
   })
   if (bootstrap) requireUnique('bootstrap', ['bootstrap'])
-  for (const [address, node] of Object.entries(nodes)) {
+  for (const [address, nodeSettings] of Object.entries(nodes)) {
     requireUnique(address, ['nodes', address])
-    if (node.name && node.name !== address) name(node.name, ['nodes', address, 'name'])
+    if (nodeSettings.name && nodeSettings.name !== address) checkName(nodeSettings.name, ['nodes', address, 'name'])
   }
   return violations
 }
@@ -83,7 +83,7 @@ const recipientsAreValid: Rule = ({ encryption }) =>
 
 const listStores = ({ store, copies = {} }: ClusterFile) => [
   ...(store ? [{ path: ['store'], store }] : []),
-  ...Object.entries(copies).map(([name, copy]) => ({ path: ['copies', name], store: copy })),
+  ...Object.entries(copies).map(([storeName, copyStore]) => ({ path: ['copies', storeName], store: copyStore })),
 ]
 
 const copiesAreElsewhere: Rule = file => {
@@ -113,7 +113,7 @@ const storageClassIsReadable: Rule = file =>
     }))
 
 const retentionKeepsSomething: Rule = ({ retention }) =>
-  retention && Object.values(retention.keep).every(count => count === 0)
+  retention && Object.values(retention.keep).every(keepCount => keepCount === 0)
     ? [{ path: ['retention', 'keep'], text: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
     : []
 
@@ -125,7 +125,7 @@ const tlsKeyDependencies = [
 
 const tlsKeysAreComplete: Rule = ({ zookeeper: { tls = {} } }) =>
   tlsKeyDependencies
-    .filter(([key, requiredKey]) => tls[key] !== undefined && tls[requiredKey] === undefined)
+    .filter(([tlsSetting, requiredKey]) => tls[tlsSetting] !== undefined && tls[requiredKey] === undefined)
     .map(([key, requiredKey]) => ({ path: ['zookeeper', 'tls', key], text: `needs \`${requiredKey}:\` beside it` }))
 
 const nodeRules: RecordByClusterKind<readonly Rule[]> = {

@@ -190,7 +190,7 @@ export const clusterFileSchema = z.strictObject({
       }),
       zone: z.string().default('UTC').refine(isTimeZone, 'is not a time zone such as UTC or Europe/Berlin'),
       leftoversAfter: ageSchema('1d').refine(
-        text => (parseDuration(text) ?? 0) >= 86_400,
+        durationText => (parseDuration(durationText) ?? 0) >= 86_400,
         'is shorter than a day: a backup that is still being written could be deleted',
       ),
     })
@@ -315,12 +315,12 @@ export const ensembleFileSchema = clusterFileSchema
     upgrade: ensembleUpgradeSchema.optional(),
   })
   .transform(file => {
-    const defaults = clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({})
+    const dcosDefaults = clusterFileSchema.pick(dcosOnlyKeys).omit({ masters: true }).parse({})
     return {
-      ...defaults,
+      ...dcosDefaults,
       ...file,
       masters: file.members,
-      upgrade: { ...defaults.upgrade, ...file.upgrade },
+      upgrade: { ...dcosDefaults.upgrade, ...file.upgrade },
     }
   })
 

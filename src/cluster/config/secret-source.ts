@@ -16,12 +16,12 @@ const maxSecretBytes = 1024 * 1024
  * @throws DcosctlError USAGE that names the source, never the value
  */
 export async function readSecret(label: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<Secret> {
-  const value = (await readFrom(label, source, environment)).replace(/[\r\n]+$/, '')
-  if (value !== '') return new Secret(value)
+  const secretText = (await readFrom(label, source, environment)).replace(/[\r\n]+$/, '')
+  if (secretText !== '') return new Secret(secretText)
   throw usageError(`${label} is empty in ${describeSource(source)}.`)
 }
 
-async function readFrom(label: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<string> {
+async function readFrom(secretLabel: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<string> {
   try {
     if ('env' in source) return environment[source.env] ?? ''
     if ('file' in source) return await readValidTextFile(source.file, maxSecretBytes)
@@ -30,8 +30,8 @@ async function readFrom(label: string, source: SecretSource, environment: NodeJS
     const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { timeout: commandTimeoutMs })
     return stdout
   } catch (error) {
-    const cause = 'command' in source ? 'the command failed' : errorMessage(error)
-    throw usageError(`${label} can't be read from ${describeSource(source)}: ${cause}.`)
+    const failureReason = 'command' in source ? 'the command failed' : errorMessage(error)
+    throw usageError(`${secretLabel} can't be read from ${describeSource(source)}: ${failureReason}.`)
   }
 }
 

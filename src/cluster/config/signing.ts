@@ -28,15 +28,15 @@ export interface SigningKeys {
 
 /**
  * Gives access to the signing key at `path` and to the trusted public keys.
- * @param owner `user@host`, written into a new key
- * @param signers the `signers` lines of the cluster file, already validated
+ * @param keyComment `user@host`, written into a new key
+ * @param signerLines the `signerLines` lines of the cluster file, already validated
  */
-export function openSigningKeys(path: string, owner: string, signers: readonly string[]): SigningKeys {
+export function openSigningKeys(path: string, keyComment: string, signerLines: readonly string[]): SigningKeys {
   let cachedKey: Extract<OwnKey, { kind: 'usable' }> | undefined
   const ownKey = async (): Promise<OwnKey> => {
-    const key = cachedKey ?? (await readKey(path))
-    if (key.kind === 'usable') cachedKey = key
-    return key
+    const loadedKey = cachedKey ?? (await readKey(path))
+    if (loadedKey.kind === 'usable') cachedKey = loadedKey
+    return loadedKey
   }
   return {
     ownKey,
@@ -44,14 +44,14 @@ export function openSigningKeys(path: string, owner: string, signers: readonly s
       const existingKey = await ownKey()
       if (existingKey.kind !== 'missing') return existingKey
       try {
-        await createKey(path, owner)
+        await createKey(path, keyComment)
       } catch (error) {
         return { kind: 'unusable', path, reason: `it can't be made: ${errorMessage(error)}` }
       }
       const newKey = await ownKey()
       return newKey.kind === 'missing' ? { kind: 'unusable', path, reason: 'it was made, and is gone again' } : newKey
     },
-    trusted: async () => listTrustedSigners(await ownKey(), signers),
+    trusted: async () => listTrustedSigners(await ownKey(), signerLines),
   }
 }
 
@@ -59,20 +59,20 @@ export function openSigningKeys(path: string, owner: string, signers: readonly s
  * Like `openSigningKeys`, for a key that the operator provides. It is never created. It may be a link that its group can
  * read, because that is how Kubernetes mounts a secret.
  */
-export function openGivenSigningKey(path: string, signers: readonly string[]): SigningKeys {
-  let reading: Promise<OwnKey> | undefined
+export function openGivenSigningKey(path: string, signerLines: readonly string[]): SigningKeys {
+  let pendingKey: Promise<OwnKey> | undefined
   const ownKey = async (): Promise<Exclude<OwnKey, { kind: 'missing' }>> => {
-    reading ??= readKey(path, async () => (await stat(path)).mode & 0o007)
-    const givenKey = await reading
+    pendingKey ??= readKey(path, async () => (await stat(path)).mode & 0o007)
+    const givenKey = await pendingKey
     return givenKey.kind === 'missing'
       ? { kind: 'unusable', path, reason: 'DCOSCTL_SIGNING_KEY names it, but it does not exist' }
       : givenKey
   }
-  return { ownKey, ownOrNewKey: ownKey, trusted: async () => listTrustedSigners(await ownKey(), signers) }
+  return { ownKey, ownOrNewKey: ownKey, trusted: async () => listTrustedSigners(await ownKey(), signerLines) }
 }
 
-const listTrustedSigners = (ownKey: OwnKey, signers: readonly string[]): readonly TrustedSigner[] => [
-  ...signers.map(parseSigner),
+const listTrustedSigners = (ownKey: OwnKey, signerLines: readonly string[]): readonly TrustedSigner[] => [
+  ...signerLines.map(parseSigner),
   ...(ownKey.kind === 'usable'
     ? [{ name: ownKey.key.comment || 'this account', publicKey: ownKey.key.publicKey }]
     : []),

@@ -12,10 +12,10 @@ export function durationToSeconds(duration: string): number {
 export function getGateTimeouts({
   patience,
 }: ClusterFile): Readonly<Record<'cluster' | 'master' | 'agent', GateTiming>> {
-  const numbers = ({ within, every, steady }: ClusterFile['patience']['cluster']): GateTiming => ({
+  const toTiming = ({ within, every, steady }: ClusterFile['patience']['cluster']): GateTiming => ({
     within: durationToSeconds(within),
     every: durationToSeconds(every),
     steady: durationToSeconds(steady),
   })
-  return { cluster: numbers(patience.cluster), master: numbers(patience.master), agent: numbers(patience.agent) }
+  return { cluster: toTiming(patience.cluster), master: toTiming(patience.master), agent: toTiming(patience.agent) }
 }

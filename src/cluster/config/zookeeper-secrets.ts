@@ -16,5 +16,5 @@ export function listZookeeperSecretSources({
     'zookeeper.tls.caPassword': tls?.caPassword,
     'zookeeper.tls.keyPassword': tls?.keyPassword,
   }
-  return Object.entries(sourceByKey).flatMap(([key, source]) => (source ? [[key, source]] : []))
+  return Object.entries(sourceByKey).flatMap(([settingName, source]) => (source ? [[settingName, source]] : []))
 }

@@ -30,12 +30,12 @@ interface TlsFile {
 const unusableError = ({ key, path }: Pick<TlsFile, 'key' | 'path'>, reason: string, ...next: readonly Suggestion[]) =>
   usageError(`${path} can't be used as zookeeper.tls.${key} (${fileKeys[key].flag}): ${reason}.`, ...next)
 
-const passwordError = (file: TlsFile): DcosctlError =>
-  unusableError(file, 'its password is missing or wrong', `set ${fileKeys[file.key].password}`)
+const passwordError = (tlsFile: TlsFile): DcosctlError =>
+  unusableError(tlsFile, 'its password is missing or wrong', `set ${fileKeys[tlsFile.key].password}`)
 
 /** Names the new file after the old one, so that it replaces no ca.pem or client.pem. */
-const suggestConversion = ({ path }: Pick<TlsFile, 'path'>, command: ShellCommand): Suggestion =>
-  suggest`convert it, and name the new file:  openssl ${command} -in ${path} -out ${`${path}.pem`}`
+const suggestConversion = ({ path }: Pick<TlsFile, 'path'>, opensslArgs: ShellCommand): Suggestion =>
+  suggest`convert it, and name the new file:  openssl ${opensslArgs} -in ${path} -out ${`${path}.pem`}`
 
 const suggestPkcs12Conversion = (file: TlsFile): Suggestion =>
   suggestConversion(file, shell`pkcs12 -legacy ${file.key === 'ca' ? '-nokeys' : '-aes256'}`)
@@ -76,13 +76,13 @@ async function readTlsFile(key: TlsFile['key'], path: string): Promise<TlsFile> 
   const bytes = await readSmallFileBytes(expandTilde(path), maxFileBytes).catch((error: unknown) => {
     throw unusableError({ key, path }, errorMessage(error))
   })
-  const type = javaStoreTypes.get(bytes.subarray(0, 4).toString('hex'))
-  if (type) {
-    const targetPath = `${path.replace(/\.(jks|jceks)$/i, '')}.p12`
+  const javaStoreType = javaStoreTypes.get(bytes.subarray(0, 4).toString('hex'))
+  if (javaStoreType) {
+    const convertedPath = `${path.replace(/\.(jks|jceks)$/i, '')}.p12`
     throw unusableError(
       { key, path },
-      `it is a ${type} file, and dcosctl reads PEM and PKCS #12`,
-      suggest`convert it:  keytool -importkeystore -srckeystore ${path} -srcstoretype ${type} -destkeystore ${targetPath} -deststoretype PKCS12`,
+      `it is a ${javaStoreType} file, and dcosctl reads PEM and PKCS #12`,
+      suggest`convert it:  keytool -importkeystore -srckeystore ${path} -srcstoretype ${javaStoreType} -destkeystore ${convertedPath} -deststoretype PKCS12`,
     )
   }
   const { text } = decodeText(bytes)
@@ -97,8 +97,8 @@ function listCertificates(file: TlsFile, password: string | undefined): readonly
     certificates =
       file.pem === undefined
         ? readPkcs12Certificates(file.bytes, password ?? '')
-        : (file.pem.match(/-----BEGIN CERTIFICATE-----[\w\s+/=]*-----END CERTIFICATE-----/g) ?? []).map(text =>
-            new X509Certificate(text).toString(),
+        : (file.pem.match(/-----BEGIN CERTIFICATE-----[\w\s+/=]*-----END CERTIFICATE-----/g) ?? []).map(pemBlock =>
+            new X509Certificate(pemBlock).toString(),
           )
   } catch (error) {
     if (!(error instanceof Pkcs12Error)) throw unusableError(file, 'a certificate in it is damaged')
@@ -115,16 +115,16 @@ function listCertificates(file: TlsFile, password: string | undefined): readonly
 }
 
 /** Returns the chain, with the certificate of the key first. OpenSSL itself overlooks a key of another type. */
-function listClientChain(cert: TlsFile, key: TlsFile, passphrase: string): readonly string[] {
-  const certificates = listCertificates(cert, undefined)
+function listClientChain(certFile: TlsFile, keyFile: TlsFile, passphrase: string): readonly string[] {
+  const certificates = listCertificates(certFile, undefined)
   let privateKey: KeyObject
   try {
-    privateKey = createPrivateKey({ key: key.pem ?? '', passphrase })
+    privateKey = createPrivateKey({ key: keyFile.pem ?? '', passphrase })
   } catch (error) {
-    throw explainKeyFailure(error, key)
+    throw explainKeyFailure(error, keyFile)
   }
   const clientCert = certificates.find(pem => new X509Certificate(pem).checkPrivateKey(privateKey))
-  if (clientCert === undefined) throw unusableError(key, 'its key does not belong to the certificate')
+  if (clientCert === undefined) throw unusableError(keyFile, 'its key does not belong to the certificate')
   return [clientCert, ...certificates.filter(pem => pem !== clientCert)]
 }
 
@@ -155,31 +155,31 @@ const suggestKey = (file: TlsFile): readonly Suggestion[] =>
 
 async function createContext(settings: ZookeeperTlsSettings, environment: NodeJS.ProcessEnv): Promise<SecureContext> {
   const { createSecureContext } = await import('node:tls')
-  const readPassword = async (key: string, source: SecretSource | undefined) =>
-    source && (await readSecret(`zookeeper.tls.${key}`, source, environment)).reveal()
-  const options: SecureContextOptions = { minVersion: 'TLSv1.2' }
+  const readPassword = async (settingName: string, secretSource: SecretSource | undefined) =>
+    secretSource && (await readSecret(`zookeeper.tls.${settingName}`, secretSource, environment)).reveal()
+  const contextOptions: SecureContextOptions = { minVersion: 'TLSv1.2' }
   if (settings.ca !== undefined) {
-    const password = await readPassword('caPassword', settings.caPassword)
-    options.ca = [...listCertificates(await readTlsFile('ca', settings.ca), password)]
+    const caPassword = await readPassword('caPassword', settings.caPassword)
+    contextOptions.ca = [...listCertificates(await readTlsFile('ca', settings.ca), caPassword)]
     // As in Java, an intermediate CA or the server's own certificate is enough.
-    options.allowPartialTrustChain = true
+    contextOptions.allowPartialTrustChain = true
   }
-  if (settings.cert === undefined) return createSecureContext(options)
-  const cert = await readTlsFile('cert', settings.cert)
-  const key = settings.key === undefined ? cert : await readTlsFile('key', settings.key)
-  if (key !== cert && cert.pem === undefined)
-    throw unusableError(key, `${cert.path} is a PKCS #12 file, which has its own key`, 'leave it out')
-  if (cert.pem !== undefined && !key.pem?.includes('PRIVATE KEY-----'))
-    throw unusableError(key, 'it has no private key in PEM', ...suggestKey(key))
+  if (settings.cert === undefined) return createSecureContext(contextOptions)
+  const certFile = await readTlsFile('cert', settings.cert)
+  const keyFile = settings.key === undefined ? certFile : await readTlsFile('key', settings.key)
+  if (keyFile !== certFile && certFile.pem === undefined)
+    throw unusableError(keyFile, `${certFile.path} is a PKCS #12 file, which has its own key`, 'leave it out')
+  if (certFile.pem !== undefined && !keyFile.pem?.includes('PRIVATE KEY-----'))
+    throw unusableError(keyFile, 'it has no private key in PEM', ...suggestKey(keyFile))
   const passphrase = (await readPassword('keyPassword', settings.keyPassword)) ?? ''
-  const identity =
-    key.pem === undefined
-      ? { pfx: cert.bytes }
-      : { cert: listClientChain(cert, key, passphrase).join(''), key: key.pem }
+  const clientCertOptions =
+    keyFile.pem === undefined
+      ? { pfx: certFile.bytes }
+      : { cert: listClientChain(certFile, keyFile, passphrase).join(''), key: keyFile.pem }
   try {
-    return createSecureContext({ ...options, ...identity, passphrase })
+    return createSecureContext({ ...contextOptions, ...clientCertOptions, passphrase })
   } catch (error) {
-    throw explainKeyFailure(error, key)
+    throw explainKeyFailure(error, keyFile)
   }
 }
 
@@ -193,7 +193,7 @@ export function loadZookeeperTlsContext(
   settings: ZookeeperTlsSettings,
   environment: NodeJS.ProcessEnv,
 ): Promise<SecureContext> {
-  const context = contexts.get(settings) ?? createContext(settings, environment)
-  contexts.set(settings, context)
-  return context
+  const pendingContext = contexts.get(settings) ?? createContext(settings, environment)
+  contexts.set(settings, pendingContext)
+  return pendingContext
 }

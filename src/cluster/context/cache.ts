@@ -8,22 +8,22 @@ export interface ContextWithCache {
 }
 
 /** Returns the value of `key`, and creates it if there is none. */
-export function getOrCreate<K, V>(values: Map<K, V>, key: K, create: () => V): V {
-  if (!values.has(key)) values.set(key, create())
-  return values.get(key) as V
+export function getOrCreate<K, V>(cache: Map<K, V>, key: K, create: () => V): V {
+  if (!cache.has(key)) cache.set(key, create())
+  return cache.get(key) as V
 }
 
 /** Returns a function that calls `create` once for each opened cluster, and from then on returns the same value. */
 export function oncePerContext<T, C extends ContextWithCache = ContextWithCache>(create: (ctx: C) => T): (ctx: C) => T {
-  const key = Symbol()
-  return ctx => getOrCreate(ctx.cache, key, () => create(ctx)) as T
+  const cacheKey = Symbol()
+  return ctx => getOrCreate(ctx.cache, cacheKey, () => create(ctx)) as T
 }
 
 /** Like `getOrCreate`, but forgets a failure, so that the next caller tries again. */
 export function getOrFetch<K, V>(cache: Map<K, Promise<V>>, key: K, fetch: () => Promise<V>): Promise<V> {
   return getOrCreate(cache, key, () => {
-    const promise = fetch()
-    promise.catch(() => cache.delete(key))
-    return promise
+    const pendingValue = fetch()
+    pendingValue.catch(() => cache.delete(key))
+    return pendingValue
   })
 }

@@ -9,17 +9,17 @@ import type { ZookeeperServerSettings } from '../../plan/facts/zookeeper-server.
 import type { NodeName } from '../../plan/types.ts'
 import type { ContextWithSshHosts, ZookeeperClientPort } from './cluster-kind.ts'
 
-/** @param knownAs more names of the node than the cluster file's `masters` have */
+/** @param extraHostNames more names of the node than the cluster file's `masters` have */
 export function createTunnelledClientPort(
   { file, hosts }: ContextWithSshHosts,
   node: NodeName,
   { port, loopback = false }: ZookeeperServerSettings,
-  knownAs: readonly string[] = [],
+  extraHostNames: readonly string[] = [],
 ): ZookeeperClientPort {
   const { host, address } = file.masters.find(({ name }) => name === node) ?? {}
   return {
     port,
-    hostNames: [...new Set([...knownAs, host, node, address])].filter(name => name !== undefined),
+    hostNames: [...new Set([...extraHostNames, host, node, address])].filter(hostName => hostName !== undefined),
     connect: async timeoutMs => (await hosts.host(node)).connect(port, { timeoutMs, loopback }),
     connectOtherWay: async timeoutMs => (await hosts.host(node)).connect(port, { timeoutMs, loopback: !loopback }),
   }
@@ -42,8 +42,8 @@ async function connectDirectly(node: NodeName, server: ZookeeperAddress, timeout
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const address = formatZookeeperAddress(server)
     if (
-      errors.some(failure => hasErrorCode(failure, 'ECONNREFUSED')) &&
-      !errors.some(failure => hasErrorCode(failure, 'ETIMEDOUT'))
+      errors.some(connectError => hasErrorCode(connectError, 'ECONNREFUSED')) &&
+      !errors.some(connectError => hasErrorCode(connectError, 'ETIMEDOUT'))
     )
       throw new PortClosedError(node, { what: `nothing listens on ${address}` })
     throw new NodeUnreachableError(node, {

@@ -51,7 +51,7 @@ export interface ClusterKindAdapter {
   getLogins(
     file: ClusterFile,
     nodes: readonly ClusterNode[],
-    records: LoginRecords,
+    loginRecords: LoginRecords,
   ): Pick<HostPoolOptions, 'nodes' | 'afterLogin'> | undefined
   /** Returns the id that ZooKeeper's /cluster-id must hold, if there is one. */
   getExpectedClusterId(ctx: ContextWithClusterFile): string | undefined
@@ -61,7 +61,7 @@ export interface ClusterKindAdapter {
    * Checks that a node name that is not in the cluster file could still be discovered.
    * @throws DcosctlError REFUSED
    */
-  assertDiscoverable(ctx: ContextWithClusterFile, name: string): void
+  assertDiscoverable(ctx: ContextWithClusterFile, nodeName: string): void
   noNodesChosenError(): DcosctlError
   getZookeeperServer(ctx: ContextWithClusterFile, node: NodeName): ZookeeperServerSettings
   /** Returns the voters as this node's settings name them, itself included. Call it after the login. */
@@ -82,8 +82,8 @@ export interface ClusterKindAdapter {
   suggestZookeeperFix(
     ctx: ContextWithSshHosts,
     absentMembers: readonly NodeName[],
-    isWaiting: (node: NodeName) => Promise<boolean>,
+    isMemberWaiting: (node: NodeName) => Promise<boolean>,
   ): Promise<Suggestion>
   /** Returns the lines of a report about top-level znodes that DC/OS did not create. */
-  describeForeignZnodes(paths: readonly string[]): readonly string[]
+  describeForeignZnodes(foreignZnodePaths: readonly string[]): readonly string[]
 }

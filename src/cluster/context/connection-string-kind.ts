@@ -32,10 +32,10 @@ export const connectionStringAdapter: ClusterKindAdapter = {
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
   buildZookeeperLogsCommand: () => shell`dcosctl status`,
-  async suggestZookeeperFix({ file }, absentMembers, isWaiting) {
+  async suggestZookeeperFix({ file }, absentMembers, isMemberWaiting) {
     if (absentMembers.length === 0)
       return 'name the servers of one ensemble alone in the connection string, and check their zoo.cfg'
-    const waitingFlags = await Promise.all(absentMembers.map(isWaiting))
+    const waitingFlags = await Promise.all(absentMembers.map(isMemberWaiting))
     const downMembers = absentMembers.filter((_, index) => !waitingFlags[index])
     const mayNeedTls = !file.zookeeper.tls && downMembers.length === file.masters.length
     return downMembers.length === 0

@@ -53,17 +53,17 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   isObserver: () => false,
   findZookeeperProcess: async () => undefined,
   buildZookeeperLogsCommand: (_, nodes) => buildNodeLogsCommand('zookeeper', ...nodes),
-  async suggestZookeeperFix(ctx, absentMembers, isWaiting) {
-    const servers = await Promise.all(
+  async suggestZookeeperFix(ctx, absentMembers, isMemberWaiting) {
+    const absentServers = await Promise.all(
       absentMembers.map(async node => {
-        const [hostFix, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isWaiting(node)])
+        const [hostFix, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isMemberWaiting(node)])
         return { node, hostFix, waits }
       }),
     )
-    const downServer = servers.find(({ waits }) => !waits)
+    const downServer = absentServers.find(({ waits }) => !waits)
     if (downServer) return downServer.hostFix ?? suggestUnitRestart(downServer.node, 'zookeeper')
-    const readLogs = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...absentMembers)}`
-    return servers.find(({ hostFix }) => hostFix)?.hostFix ?? readLogs
+    const logsSuggestion = suggest`ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${buildNodeLogsCommand('zookeeper', ...absentMembers)}`
+    return absentServers.find(({ hostFix }) => hostFix)?.hostFix ?? logsSuggestion
   },
   describeForeignZnodes: describeNonDcosZnodes,
 }
@@ -102,22 +102,22 @@ export async function verifyNodeIdentity(
     runAs: ssh.sudoPassword ? 'login' : 'root',
     timeoutMs: scriptTimeoutMs,
   })
-  const status = parseNodeStatus(stdout)
-  if (status.detectIpHangs) throw new NodeTimeoutError(node.name, describeHangingDetectIp(node.name))
-  const { clusterId = cluster.id } = status
+  const nodeStatus = parseNodeStatus(stdout)
+  if (nodeStatus.detectIpHangs) throw new NodeTimeoutError(node.name, describeHangingDetectIp(node.name))
+  const { clusterId = cluster.id } = nodeStatus
   const expected = { ...node, clusterId: temporaryClusterIds?.has(clusterId) ? clusterId : cluster.id, mayBeEmpty }
-  const problems = findIdentityProblems(status, expected)
-  if (problems.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined
+  const problems = findIdentityProblems(nodeStatus, expected)
+  if (problems.length === 0) return exit === 0 && !ssh.sudoPassword ? nodeStatus : undefined
   const details = {
     what: `The machine that answers as ${node.name} is not the one in the cluster file: ${problems.join('; ')}.`,
     state: 'Nothing was changed on it.',
     next: [
-      status.detectIp === undefined || isIPv4(status.detectIp)
+      nodeStatus.detectIp === undefined || isIPv4(nodeStatus.detectIp)
         ? 'compare the cluster file with the machine: masters, nodes, cluster.id'
         : suggest`log in to ${node.name}, and make that script print only ${node.address}:  sh -x ${detectIpFile}`,
     ],
   }
-  if (findIdentityProblems(status, { ...expected, clusterId, mayBeEmpty: true }).length > 0)
+  if (findIdentityProblems(nodeStatus, { ...expected, clusterId, mayBeEmpty: true }).length > 0)
     throw new DcosctlError('REFUSED', details)
   if (clusterId !== expected.clusterId)
     throw new OtherClusterIdError(clusterId, {

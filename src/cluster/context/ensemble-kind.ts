@@ -28,10 +28,10 @@ export function getEnsembleMember({ file, changingMembers }: ContextWithClusterF
 }
 
 /** @throws DcosctlError REFUSED */
-export function assertSudoIsOn({ file }: ContextWithClusterFile, operation: string): void {
+export function assertSudoIsOn({ file }: ContextWithClusterFile, operationLabel: string): void {
   if (file.ssh.sudo === false)
     throw refusedError(
-      `${operation} stops ZooKeeper, which needs sudo, and the cluster file has \`sudo: false\`.`,
+      `${operationLabel} stops ZooKeeper, which needs sudo, and the cluster file has \`sudo: false\`.`,
       useSudoSuggestion,
     )
 }
@@ -46,24 +46,24 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     const member = getEnsembleMember(ctx, node)
     return createTunnelledClientPort(ctx, node, getMemberServerSettings(member), member.knownAs)
   },
-  getLogins(file, nodes, records) {
+  getLogins(file, nodes, loginRecords) {
     const { members = [], ssh } = file
     const inspectAs = ssh.sudoPassword ? 'login' : 'root'
-    const getMember = ({ name }: { readonly name: NodeName }) => getEnsembleMember({ file, ...records }, name)
+    const getMember = ({ name }: { readonly name: NodeName }) => getEnsembleMember({ file, ...loginRecords }, name)
     return {
       nodes: nodes.map(node => getSshTarget({ ...file, masters: [getMember(node)] }, node)),
       async afterLogin(host) {
-        const setup = records.changingMembers?.has(host.name)
+        const memberSetup = loginRecords.changingMembers?.has(host.name)
           ? await verifyAddressOfChangingMember(host, getMember(host), inspectAs)
           : await verifyMemberIdentity(host, getMember(host), members, inspectAs)
-        if (setup) records.setupAtLogin.set(host.name, setup)
+        if (memberSetup) loginRecords.setupAtLogin.set(host.name, memberSetup)
       },
     }
   },
   // dcosctl writes no id into an ensemble, and identifies the members at login.
   getExpectedClusterId: () => undefined,
   listDcosMasters: () => [],
-  assertDiscoverable: (ctx, name) => void getEnsembleMember(ctx, name),
+  assertDiscoverable: (ctx, memberName) => void getEnsembleMember(ctx, memberName),
   noNodesChosenError: () => usageError('Name the members, or say --members.', suggest`see them:  dcosctl status`),
   getZookeeperServer: (ctx, node) => getMemberServerSettings(getEnsembleMember(ctx, node)),
   listZookeeperPeers: ({ file: { members = [] }, setupAtLogin }, node) =>
@@ -79,8 +79,8 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     const first = nodes[0] ?? listMasterNames(ctx).find(name => !zookeeperEnsembleAdapter.isObserver(ctx, name)) ?? ''
     return shell`dcosctl node logs ${nodes.length > 0 ? nodes : '--members'} --unit ${zookeeperEnsembleAdapter.getZookeeperServer(ctx, first).unit}`
   },
-  async suggestZookeeperFix(ctx, absentMembers, isWaiting) {
-    const waitingFlags = await Promise.all(absentMembers.map(isWaiting))
+  async suggestZookeeperFix(ctx, absentMembers, isMemberWaiting) {
+    const waitingFlags = await Promise.all(absentMembers.map(isMemberWaiting))
     const downMember = absentMembers.find((_, index) => !waitingFlags[index])
     return downMember === undefined
       ? 'ZooKeeper runs; make sure that the members reach each other on the ports of their server lines'

@@ -15,15 +15,15 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
   readonly #maxBytes: number
 
   /** `maxBytes` limits the size of the file. */
-  constructor(name: string, format: z.ZodType<T>, maxBytes: number) {
-    this.#name = name
-    this.#format = format
+  constructor(fileName: string, sampleSchema: z.ZodType<T>, maxBytes: number) {
+    this.#name = fileName
+    this.#format = sampleSchema
     this.#maxBytes = maxBytes
   }
 
   /** Returns the samples, oldest first, skipping unreadable lines. The list is empty if nothing was ever recorded. */
-  async read(environment: StateFolderEnvironment, cluster: string): Promise<readonly T[]> {
-    const lines = await this.#lines(this.#path(environment, cluster))
+  async read(environment: StateFolderEnvironment, clusterName: string): Promise<readonly T[]> {
+    const lines = await this.#lines(this.#path(environment, clusterName))
     return lines.flatMap(line => this.#parse(line)).toSorted((a, b) => a.at.localeCompare(b.at))
   }
 
@@ -31,21 +31,21 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
    * Appends a sample, and drops the oldest ones once the file is full.
    * @throws ZodError if the sample does not match the schema
    */
-  async record(environment: StateFolderEnvironment, cluster: string, measurement: T): Promise<void> {
-    const path = this.#path(environment, cluster)
+  async record(environment: StateFolderEnvironment, clusterName: string, measurement: T): Promise<void> {
+    const path = this.#path(environment, clusterName)
     const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(measurement))]
-    let size = lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
+    let totalBytes = lines.reduce((bytesSoFar, line) => bytesSoFar + Buffer.byteLength(line) + 1, 0)
     const firstKeptIndex = lines.findIndex(line => {
-      if (size <= this.#maxBytes) return true
-      size -= Buffer.byteLength(line) + 1
+      if (totalBytes <= this.#maxBytes) return true
+      totalBytes -= Buffer.byteLength(line) + 1
       return false
     })
     await mkdir(dirname(path), { recursive: true, mode: 0o700 })
     await writeFileAtomically(path, `${lines.slice(firstKeptIndex).join('\n')}\n`, 0o600)
   }
 
-  #path(environment: StateFolderEnvironment, cluster: string): string {
-    return join(dirname(getRunsFolder(environment, cluster)), this.#name)
+  #path(environment: StateFolderEnvironment, clusterName: string): string {
+    return join(dirname(getRunsFolder(environment, clusterName)), this.#name)
   }
 
   async #lines(path: string): Promise<readonly string[]> {

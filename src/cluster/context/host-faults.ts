@@ -21,8 +21,8 @@ export async function suggestDiskOrClockFix(
 ): Promise<Suggestion | undefined> {
   try {
     const host = await hosts.host(node)
-    const options = { purpose: 'looking for causes', runAs: 'root', timeoutMs: 10_000 } as const
-    const { stdout } = await host.run(detectFullDiskOrUnsyncedClockScript, options)
+    const scriptOptions = { purpose: 'looking for causes', runAs: 'root', timeoutMs: 10_000 } as const
+    const { stdout } = await host.run(detectFullDiskOrUnsyncedClockScript, scriptOptions)
     const { value } = parseKeyValues(stdout)
     const fullDiskPath = value('full')
     if (fullDiskPath?.startsWith('/'))

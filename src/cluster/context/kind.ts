@@ -40,8 +40,8 @@ export function listZookeeperVoters(ctx: Pick<ClusterContext, 'file' | 'setupAtL
   return masters
     .filter(({ name }) => !isObserver(ctx, name))
     .map(({ name }) => {
-      const id = members.find(member => member.name === name)?.id
-      const { group = 0, weight = 1 } = servers.find(server => server.id === id) ?? {}
+      const serverId = members.find(member => member.name === name)?.id
+      const { group = 0, weight = 1 } = servers.find(server => server.id === serverId) ?? {}
       return { name, group, weight }
     })
 }

@@ -54,9 +54,9 @@ export async function probeNodeScriptState(
   stepContext: StepContext,
 ): Promise<NodeStepState | ({ readonly state: 'unclear' } & Exclude<StepProbeResult, string>)> {
   const host = await ctx.hosts.host(node)
-  const name = getNodeStepName(ctx, node, stepContext)
-  const { step, other } = await getStepStateAndOtherRunningStep(host, name)
-  return other ? { state: 'unclear', ...describeConflictingStep(node, name, other) } : step
+  const stepName = getNodeStepName(ctx, node, stepContext)
+  const { step, other } = await getStepStateAndOtherRunningStep(host, stepName)
+  return other ? { state: 'unclear', ...describeConflictingStep(node, stepName, other) } : step
 }
 
 /**
@@ -68,9 +68,9 @@ export async function hasScriptStarted(
   node: NodeName,
   stepContext: StepContext,
 ): Promise<boolean> {
-  const step = await probeNodeScriptState(ctx, node, stepContext)
-  if (step.state === 'unclear') throw new StepInDoubtError(step.unclear, { stillRuns: step.stillRuns })
-  return hasStarted(step)
+  const stepState = await probeNodeScriptState(ctx, node, stepContext)
+  if (stepState.state === 'unclear') throw new StepInDoubtError(stepState.unclear, { stillRuns: stepState.stillRuns })
+  return hasStarted(stepState)
 }
 
 interface NodeScript {
@@ -103,13 +103,13 @@ export async function runOrReattachNodeScript(
         ? 'the script is running'
         : `the script ${step.state === 'running' ? 'is still running' : 'has ended meanwhile'}`,
     )
-    const unreachable = (reason: string) =>
+    const unreachable = (lossReason: string) =>
       log(
-        `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${reason}`,
+        `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${lossReason}`,
         'warning',
       )
-    const silenceWatch = watchSilence(ctx, node, label, name, log)
-    return await followNodeStep(getHost, name, { log, signal, unreachable, silent: silenceWatch, giveUpAfterMs })
+    const onSilence = watchSilence(ctx, node, label, name, log)
+    return await followNodeStep(getHost, name, { log, signal, unreachable, silent: onSilence, giveUpAfterMs })
   } catch (error) {
     if (error instanceof StaleFencingTokenError || error instanceof StepStillRunningError || signal.aborted) throw error
     if (error instanceof AnotherStepRunningError) {
@@ -117,8 +117,8 @@ export async function runOrReattachNodeScript(
       throw new StepInDoubtError(unclear, { stillRuns, cause: error })
     }
     if (error instanceof ScriptFailedError && !hasStarted(await getNodeStepState(await getHost(), name))) throw error
-    const message = `${node} can't be reached, and its ${label} may still be running there: ${errorMessage(error)}`
-    throw new StepInDoubtError(`${message}. \`dcosctl run resume\` checks again`, { cause: error })
+    const unreachableMessage = `${node} can't be reached, and its ${label} may still be running there: ${errorMessage(error)}`
+    throw new StepInDoubtError(`${unreachableMessage}. \`dcosctl run resume\` checks again`, { cause: error })
   }
 }
 
@@ -128,10 +128,10 @@ export async function probeNodeScript(
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<StepProbeResult> {
-  const step = await probeNodeScriptState(ctx, node, stepContext)
-  if (step.state === 'running') return 'under-way'
-  if (step.state === 'unclear') return step
-  return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
+  const stepState = await probeNodeScriptState(ctx, node, stepContext)
+  if (stepState.state === 'running') return 'under-way'
+  if (stepState.state === 'unclear') return stepState
+  return stepState.state === 'ended' && stepState.exit === 0 ? 'in-place' : 'absent'
 }
 
 /**
@@ -140,12 +140,12 @@ export async function probeNodeScript(
  */
 export async function runNodeScriptOrThrow(
   ctx: ClusterContext,
-  script: NodeScript,
+  nodeScript: NodeScript,
   stepContext: StepContext,
 ): Promise<readonly string[]> {
-  const outcome = await runOrReattachNodeScript(ctx, script, stepContext)
+  const outcome = await runOrReattachNodeScript(ctx, nodeScript, stepContext)
   if (outcome.state === 'ended' && outcome.exit === 0) return outcome.tail
-  throw new OperationError(`${describeScriptFailure(script.label, outcome)}.${formatLastScriptOutput(outcome)}`)
+  throw new OperationError(`${describeScriptFailure(nodeScript.label, outcome)}.${formatLastScriptOutput(outcome)}`)
 }
 
 /** Reports each minute how long the script has been silent, and gives up at the limit. A resume restarts the wait. */
@@ -153,20 +153,20 @@ function watchSilence(
   { file }: ClusterContext,
   node: NodeName,
   label: string,
-  name: StepName,
+  stepName: StepName,
   log: StepContext['log'],
 ) {
   const limitSeconds = durationToSeconds(file.patience.silence)
   let reportedMinutes = 0
-  return (totalSeconds: number, followedSeconds: number): void => {
-    const silence = `has printed nothing for ${formatRoughDuration(totalSeconds)}`
+  return (silentSeconds: number, followedSeconds: number): void => {
+    const silenceText = `has printed nothing for ${formatRoughDuration(silentSeconds)}`
     if (followedSeconds >= limitSeconds) {
-      const suggestions = suggestForRunningStep({ ...name, node })
-      throw new StepStillRunningError(`the ${label} on ${node} ${silence}. dcosctl has not ended it`, suggestions)
+      const suggestions = suggestForRunningStep({ ...stepName, node })
+      throw new StepStillRunningError(`the ${label} on ${node} ${silenceText}. dcosctl has not ended it`, suggestions)
     }
-    const minutes = Math.floor(totalSeconds / 60)
-    if (minutes > 0 && minutes !== reportedMinutes) log(`the ${label} ${silence}`)
-    reportedMinutes = minutes
+    const silentMinutes = Math.floor(silentSeconds / 60)
+    if (silentMinutes > 0 && silentMinutes !== reportedMinutes) log(`the ${label} ${silenceText}`)
+    reportedMinutes = silentMinutes
   }
 }
 

@@ -33,8 +33,8 @@ export async function loadConfigWithPath(
 ): Promise<{ readonly path: string; readonly file: ClusterFile }> {
   const { path, file, warnings } = await loadClusterFile(listConfigLocations(flags.config, process.env, process.cwd()))
   for (const warning of warnings) writeStderr(`${warning}\n`)
-  const requirement = flags[requiredClusterFeatureKey]
-  if (requirement) assertClusterHasFeature(file, requirement.needs, requirement.command)
+  const featureRequirement = flags[requiredClusterFeatureKey]
+  if (featureRequirement) assertClusterHasFeature(file, featureRequirement.needs, featureRequirement.command)
   return { path, file }
 }
 
@@ -60,23 +60,23 @@ export async function openStore({ store }: Pick<ClusterFile, 'store'>, configKey
     return addWaitIndicator(createDirectoryStore(store.directory))
   }
   const { createS3Store } = await import('../../store/s3.ts')
-  const { serverSide, ...options } = store.s3
+  const { serverSide, ...s3Options } = store.s3
   const pendingStore = createS3Store(
-    { ...options, configKey, ...(serverSide ? { serverSide: toServerSideEncryption(serverSide) } : {}) },
+    { ...s3Options, configKey, ...(serverSide ? { serverSide: toServerSideEncryption(serverSide) } : {}) },
     () => new Date(),
   )
-  return addWaitIndicator(await withWaitIndicator('the bucket', options.bucket, pendingStore))
+  return addWaitIndicator(await withWaitIndicator('the bucket', s3Options.bucket, pendingStore))
 }
 
 /** Shows the wait indicator for reads. Writes need none: only runs write, and they show their own progress. */
 const addWaitIndicator = (store: Store): Store => ({
   ...store,
-  get: (key, range) => withWaitIndicator('the store', store.where, store.get(key, range)),
-  async *list(prefix) {
+  get: (objectKey, byteRange) => withWaitIndicator('the store', store.where, store.get(objectKey, byteRange)),
+  async *list(keyPrefix) {
     const listingDone = Promise.withResolvers<void>()
     void withWaitIndicator('the store', store.where, listingDone.promise)
     try {
-      yield* store.list(prefix)
+      yield* store.list(keyPrefix)
     } finally {
       listingDone.resolve()
     }

@@ -32,17 +32,17 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     const newNodes = nodesToAdd.filter(({ name }) => !nodes.has(name))
     for (const node of newNodes) nodes.set(node.name, node)
     if (newNodes.length === 0) return
-    const records = { atLogin, setupAtLogin, mayBeEmpty, temporaryClusterIds, changingMembers }
-    const logins = getClusterKindAdapter({ file }).getLogins(file, newNodes, records)
-    if (!logins) return
-    const hosts = createHostPool({ ...logins, ...getLoginOptions(file, environment) })
-    for (const { name } of newNodes) poolsByNode.set(name, hosts)
+    const loginRecords = { atLogin, setupAtLogin, mayBeEmpty, temporaryClusterIds, changingMembers }
+    const loginOptions = getClusterKindAdapter({ file }).getLogins(file, newNodes, loginRecords)
+    if (!loginOptions) return
+    const hostPool = createHostPool({ ...loginOptions, ...getLoginOptions(file, environment) })
+    for (const { name } of newNodes) poolsByNode.set(name, hostPool)
   }
   addNodes(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
   if (file.bootstrap) {
     const { host, port, user, jump } = file.bootstrap
-    const target = { name: bootstrapHostName, address: host, host, port, user, jump }
-    poolsByNode.set(bootstrapHostName, openOtherHost(file, target, environment))
+    const bootstrapTarget = { name: bootstrapHostName, address: host, host, port, user, jump }
+    poolsByNode.set(bootstrapHostName, openOtherHost(file, bootstrapTarget, environment))
   }
   return {
     file,
@@ -59,13 +59,13 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     plannedNames: new Map(),
     cache: new Map(),
     hosts: {
-      host(name, rootScripts) {
-        const hosts = poolsByNode.get(name)
-        if (hosts) return withWaitIndicator('the login to', name, hosts.host(name, rootScripts))
-        if (nodes.has(name)) return Promise.reject(shellRequiredError(file.cluster.name, 'This'))
-        throw refusedError(`There is no node ${name} in ${file.cluster.name}.`)
+      host(nodeName, rootScriptCount) {
+        const hostPool = poolsByNode.get(nodeName)
+        if (hostPool) return withWaitIndicator('the login to', nodeName, hostPool.host(nodeName, rootScriptCount))
+        if (nodes.has(nodeName)) return Promise.reject(shellRequiredError(file.cluster.name, 'This'))
+        throw refusedError(`There is no node ${nodeName} in ${file.cluster.name}.`)
       },
-      close: async () => void (await Promise.all([...new Set(poolsByNode.values())].map(hosts => hosts.close()))),
+      close: async () => void (await Promise.all([...new Set(poolsByNode.values())].map(hostPool => hostPool.close()))),
     },
     addAgents: agents => addNodes(agents.map(({ name, address }) => ({ name, address, role: 'agent' }))),
     store: () => openStore(file),
@@ -93,12 +93,12 @@ function getLoginOptions(
   { ssh }: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Pick<HostPoolOptions, 'ssh' | 'pulse' | 'sudoPassword' | 'isSudoOff'> {
-  const sudo = ssh.sudoPassword
+  const passwordSource = ssh.sudoPassword
   return {
     ssh: { ...ssh, agent: environment.SSH_AUTH_SOCK },
     pulse: { ...defaultLoginTimeoutAndKeepalive, connectTimeoutMs: durationToSeconds(ssh.connectWithin) * 1000 },
     isSudoOff: ssh.sudo === false,
-    ...(sudo ? { sudoPassword: () => readSecret('The sudo password', sudo, environment) } : {}),
+    ...(passwordSource ? { sudoPassword: () => readSecret('The sudo password', passwordSource, environment) } : {}),
   }
 }
 

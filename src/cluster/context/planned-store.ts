@@ -6,14 +6,14 @@ import type { ClusterContext } from './cluster-context.ts'
 import { getContextForStore, listCopyStoreNames } from './stores.ts'
 
 export async function openStoreNamedInPlan(ctx: ClusterContext, plannedLocation: string): Promise<Store> {
-  const store = await ctx.store()
-  if (store.where === plannedLocation) return store
-  for (const name of listCopyStoreNames(ctx)) {
-    const copy = await getContextForStore(ctx, name).store()
-    if (copy.where === plannedLocation) return copy
+  const currentStore = await ctx.store()
+  if (currentStore.where === plannedLocation) return currentStore
+  for (const copyStoreName of listCopyStoreNames(ctx)) {
+    const copyStore = await getContextForStore(ctx, copyStoreName).store()
+    if (copyStore.where === plannedLocation) return copyStore
   }
-  throw new OperationError(`the plan says ${plannedLocation}, the cluster file now says ${store.where}`)
+  throw new OperationError(`the plan says ${plannedLocation}, the cluster file now says ${currentStore.where}`)
 }
 
-export const backupReplacedSincePlanningError = (backup: string): Error =>
-  new OperationError(`${backup} is not the one that was shown: it was replaced`)
+export const backupReplacedSincePlanningError = (backupName: string): Error =>
+  new OperationError(`${backupName} is not the one that was shown: it was replaced`)

@@ -12,14 +12,14 @@ import { createClusterContext, openOtherHost } from './open.ts'
 /** Runs `work` on a new connection, and then cuts it as if the network had failed. */
 export async function withSeparateSshConnection<T>(
   ctx: ClusterContext,
-  name: NodeName,
+  nodeName: NodeName,
   work: (host: Host) => Promise<T>,
 ): Promise<T> {
   const separateCtx = createClusterContext(ctx.file, process.env)
-  const node = ctx.nodes.get(name)
-  if (node?.role === 'agent') separateCtx.addAgents([node])
+  const clusterNode = ctx.nodes.get(nodeName)
+  if (clusterNode?.role === 'agent') separateCtx.addAgents([clusterNode])
   try {
-    return await work(await separateCtx.hosts.host(name))
+    return await work(await separateCtx.hosts.host(nodeName))
   } finally {
     await separateCtx.close()
   }
@@ -28,18 +28,18 @@ export async function withSeparateSshConnection<T>(
 /** Runs `work` on a host that the operator has named. A master is identified as always, any other by its host key. */
 export async function withAnyHost<T>(ctx: ClusterContext, name: string, work: (host: Host) => Promise<T>): Promise<T> {
   const { file } = ctx
-  const master = file.masters.find(candidate => candidate.name === name || candidate.address === name)
+  const master = file.masters.find(listedMaster => listedMaster.name === name || listedMaster.address === name)
   if (master && listMastersWithShell(ctx).includes(master.name)) return work(await ctx.hosts.host(master.name))
-  const address = Object.keys(file.nodes).find(key => file.nodes[key]?.name === name) ?? name
+  const address = Object.keys(file.nodes).find(nodeAddress => file.nodes[nodeAddress]?.name === name) ?? name
   const { host = address, port, user, jump } = file.nodes[address] ?? {}
-  const pool = openOtherHost(file, { name, address, host, port, user, jump }, process.env)
+  const hostPool = openOtherHost(file, { name, address, host, port, user, jump }, process.env)
   try {
-    return await work(await pool.host(name))
+    return await work(await hostPool.host(name))
   } catch (error) {
     if (!(error instanceof HostKeyChangedError) || !error.offered) throw error
     // `node trust`, which the error suggests, knows only the cluster's nodes.
     throw refusedError(error.message, ...suggestRemovingHostKey(name, error.offered))
   } finally {
-    await pool.close()
+    await hostPool.close()
   }
 }

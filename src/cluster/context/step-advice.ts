@@ -13,10 +13,10 @@ export function suggestForRunningStep(step: StepName & { readonly node: NodeName
   const toNodeCommand = (command: ShellCommand) =>
     node === bootstrapHostName ? shell`sudo ${command}` : buildSudoExecCommand([node], command)
   const hostText = node === bootstrapHostName ? ', on the bootstrap host' : ''
-  const damage = describeDamage(step)
+  const damageText = describeDamage(step)
   return [
     suggest`wait until it ends; see what it does${hostText}:  ${toNodeCommand(shell`tail ${`${folder}/output`}`)}`,
-    suggest`or end it${hostText}; ${damage}:  ${toNodeCommand(shell`systemctl stop ${unit}.service`)}`,
+    suggest`or end it${hostText}; ${damageText}:  ${toNodeCommand(shell`systemctl stop ${unit}.service`)}`,
   ]
 }
 
@@ -31,4 +31,4 @@ function describeDamage({ node, part }: StepName & { readonly node: NodeName }):
     : `while it replaces packages, that leaves DC/OS on ${node} stopped and half installed`
 }
 
-export const isRehearsalStep = (part: string): boolean => /^nodes\/[^/]+\/rehearse$/.test(part)
+export const isRehearsalStep = (partId: string): boolean => /^nodes\/[^/]+\/rehearse$/.test(partId)

@@ -21,29 +21,29 @@ export function trackStoreErrors(ctx: ClusterContext): {
   failure(): StoreError | undefined
 } {
   let firstError: StoreError | undefined
-  const note = (error: unknown): never => {
+  const noteError = (error: unknown): never => {
     if (error instanceof StoreError && !isObjectNotFoundError(error)) firstError ??= error
     throw error
   }
-  async function* noting<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
+  async function* noting<T>(storeStream: AsyncIterable<T>): AsyncGenerator<T> {
     try {
-      yield* items
+      yield* storeStream
     } catch (error) {
-      note(error)
+      noteError(error)
     }
   }
   const watchStore = (store: Store): Store => ({
     ...store,
-    put: (key, body) => store.put(key, body).catch(note),
-    createExclusive: (key, bytes) => store.createExclusive(key, bytes).catch(note),
-    get: (key, range) => store.get(key, range).then(noting, note),
-    list: prefix => noting(store.list(prefix)),
-    delete: keys => store.delete(keys).catch(note),
+    put: (objectKey, objectBody) => store.put(objectKey, objectBody).catch(noteError),
+    createExclusive: (objectKey, objectBytes) => store.createExclusive(objectKey, objectBytes).catch(noteError),
+    get: (objectKey, byteRange) => store.get(objectKey, byteRange).then(noting, noteError),
+    list: keyPrefix => noting(store.list(keyPrefix)),
+    delete: objectKeys => store.delete(objectKeys).catch(noteError),
     async check() {
-      const weaknesses = await store.check().catch(note)
+      const weaknesses = await store.check().catch(noteError)
       firstError = undefined
       return weaknesses
     },
   })
-  return { trackedCtx: { ...ctx, store: () => ctx.store().then(watchStore, note) }, failure: () => firstError }
+  return { trackedCtx: { ...ctx, store: () => ctx.store().then(watchStore, noteError) }, failure: () => firstError }
 }

@@ -43,12 +43,12 @@ export function getContextForStore<W extends BackupStoreContext>(ctx: W, name: s
 }
 
 /** Returns a context whose only store has another cluster's backups: the one under `restoreFrom`, else the current one. */
-export function getContextForOtherCluster<W extends BackupStoreContext>(ctx: W, cluster: string): W {
-  const { copies: _, restoreFrom = {}, ...file } = ctx.file
-  const store = Object.hasOwn(restoreFrom, cluster)
-    ? () => openStore({ store: restoreFrom[cluster] }, `restoreFrom.${cluster}`)
+export function getContextForOtherCluster<W extends BackupStoreContext>(ctx: W, clusterName: string): W {
+  const { copies: _, restoreFrom = {}, ...fileWithoutCopies } = ctx.file
+  const store = Object.hasOwn(restoreFrom, clusterName)
+    ? () => openStore({ store: restoreFrom[clusterName] }, `restoreFrom.${clusterName}`)
     : ctx.store
-  return { ...ctx, file: { ...file, restoreFrom }, copy: undefined, store }
+  return { ...ctx, file: { ...fileWithoutCopies, restoreFrom }, copy: undefined, store }
 }
 
 /**
@@ -85,18 +85,18 @@ export async function runInEveryStore<Json extends object>(
 ): Promise<CommandReport<WithCopies<Json>>> {
   if (listCopyStoreNames(ctx).length === 0) return work(getContextForStore(ctx, storeName))
   const firstAttempt = await attempt(getContextForStore(ctx, storeName), storeName ?? mainStoreName, work)
-  const attempts = [firstAttempt]
-  for (const name of storeName === undefined ? listCopyStoreNames(ctx) : []) {
-    if (attempts.some(({ error }) => error?.code === 'USAGE' || error?.code === 'INTERRUPTED')) break
-    attempts.push(await attempt(getContextForStore(ctx, name), name, work))
+  const storeAttempts = [firstAttempt]
+  for (const copyStoreName of storeName === undefined ? listCopyStoreNames(ctx) : []) {
+    if (storeAttempts.some(({ error }) => error?.code === 'USAGE' || error?.code === 'INTERRUPTED')) break
+    storeAttempts.push(await attempt(getContextForStore(ctx, copyStoreName), copyStoreName, work))
   }
-  const failure = combineStoreErrors(attempts, isChanging)
-  if (!firstAttempt.report) throw failure
-  const copies = attempts.slice(1).map(({ name, json }) => ({ name, ...json }))
-  const text = attempts
+  const combinedError = combineStoreErrors(storeAttempts, isChanging)
+  if (!firstAttempt.report) throw combinedError
+  const copies = storeAttempts.slice(1).map(({ name, json }) => ({ name, ...json }))
+  const text = storeAttempts
     .flatMap(({ name, report }) => (report?.text ? `Store ${name}\n${report.text}` : []))
     .join('\n\n')
-  return { text, json: { ...firstAttempt.report.json, copies }, error: failure }
+  return { text, json: { ...firstAttempt.report.json, copies }, error: combinedError }
 }
 
 interface Attempt<Json> {
@@ -115,9 +115,9 @@ async function attempt<Json>(
     const report = await whileSuggestingStore(toStoreFlag(name), () => work(ctx))
     return { name, report, json: report.json, error: report.error }
   } catch (error) {
-    const failure = toUserFacingError(error)
-    if (!(failure instanceof DcosctlError)) throw error
-    return { name, json: toErrorJson(failure), error: failure }
+    const userFacingError = toUserFacingError(error)
+    if (!(userFacingError instanceof DcosctlError)) throw error
+    return { name, json: toErrorJson(userFacingError), error: userFacingError }
   }
 }
 
@@ -125,10 +125,10 @@ function combineStoreErrors(attempts: readonly Attempt<unknown>[], isChanging: b
   const failures = attempts.flatMap(({ name, error }) => (error ? { name, error } : []))
   const firstError = failures[0]?.error
   if (!firstError || firstError.code === 'USAGE') return firstError
-  const toStoreLines = (name: string, text: string) => `Store ${name}: ${text}`.split('\n')
+  const toStoreLines = (storeName: string, message: string) => `Store ${storeName}: ${message}`.split('\n')
   // REFUSED promises that nothing was changed in any store, so use FAILED once work has begun.
-  const hasBegun = isChanging && attempts.some(({ error }) => error?.code !== 'REFUSED')
-  return new DcosctlError(firstError.code === 'REFUSED' && hasBegun ? 'FAILED' : firstError.code, {
+  const hasChangeBegun = isChanging && attempts.some(({ error }) => error?.code !== 'REFUSED')
+  return new DcosctlError(firstError.code === 'REFUSED' && hasChangeBegun ? 'FAILED' : firstError.code, {
     what: failures.flatMap(({ name, error }) => toStoreLines(name, error.message)),
     state: attempts.flatMap(({ name, error }) => toStoreLines(name, error ? (error.state ?? 'Failed.') : 'Succeeded.')),
     next: uniqueSuggestions(failures.flatMap(({ name, error }) => error.next.map(line => suggestInStore(name, line)))),
@@ -137,19 +137,19 @@ function combineStoreErrors(attempts: readonly Attempt<unknown>[], isChanging: b
 }
 
 /** Returns the value of `--store` that a command needs for this store, if it needs one. */
-export const toStoreFlag = (store: string | undefined): string | undefined =>
-  store === mainStoreName ? undefined : store
+export const toStoreFlag = (storeName: string | undefined): string | undefined =>
+  storeName === mainStoreName ? undefined : storeName
 
-export const suggestInStore = (store: string | undefined, suggestion: Suggestion): Suggestion =>
-  addStoreFlag(toStoreFlag(store), suggestion)
+export const suggestInStore = (storeName: string | undefined, suggestion: Suggestion): Suggestion =>
+  addStoreFlag(toStoreFlag(storeName), suggestion)
 
 /** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
 export function addTryOtherStoreSuggestions(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
-  const otherStores = listStoreNames(ctx).filter(name => name !== (used ?? mainStoreName))
-  const failure = toUserFacingError(error)
-  if (otherStores.length === 0 || !(failure instanceof DcosctlError)) return error
-  return failure.withSuggestions([
-    ...otherStores.map(name => suggest`use another store: add  --store ${name}`),
-    ...failure.next.map(suggestion => suggestInStore(used, suggestion)),
+  const otherStores = listStoreNames(ctx).filter(storeName => storeName !== (used ?? mainStoreName))
+  const userFacingError = toUserFacingError(error)
+  if (otherStores.length === 0 || !(userFacingError instanceof DcosctlError)) return error
+  return userFacingError.withSuggestions([
+    ...otherStores.map(storeName => suggest`use another store: add  --store ${storeName}`),
+    ...userFacingError.next.map(suggestion => suggestInStore(used, suggestion)),
   ])
 }

@@ -25,35 +25,35 @@ export interface RemoteFile {
  * @throws NodeError if a chunk fails several times
  */
 export async function uploadInChunks(
-  targets: readonly RemoteFile[],
+  remoteFiles: readonly RemoteFile[],
   source: AsyncIterable<Uint8Array>,
   signal?: AbortSignal | undefined,
 ): Promise<SizeAndDigest> {
   const { stream, soFar } = createMeasuredStream(source)
   let offset = 0
-  const send = async (piece: Buffer) => {
-    await Promise.all(targets.map(file => uploadChunk(file, piece, offset, signal)))
-    offset += piece.length
+  const sendChunk = async (chunk: Buffer) => {
+    await Promise.all(remoteFiles.map(remoteFile => uploadChunk(remoteFile, chunk, offset, signal)))
+    offset += chunk.length
   }
-  for await (const piece of splitIntoChunks(stream, uploadChunkBytes)) await send(piece)
-  if (offset === 0) await send(Buffer.alloc(0))
+  for await (const chunk of splitIntoChunks(stream, uploadChunkBytes)) await sendChunk(chunk)
+  if (offset === 0) await sendChunk(Buffer.alloc(0))
   return soFar()
 }
 
 const appendChunkScript = readScript(import.meta, 'append-chunk.sh')
 
 async function uploadChunk(
-  { host: hostOf, runAs, path }: RemoteFile,
-  piece: Buffer,
+  { host: getHost, runAs, path }: RemoteFile,
+  chunk: Buffer,
   offset: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   for (let attemptsLeft = maxAttempts; ; attemptsLeft--) {
     try {
-      const host = await hostOf()
-      const variables = { path, from: offset, to: offset + piece.length }
-      const options = { runAs, variables, stdin: piece, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
-      await runScriptOrThrow(host, `writing ${path}`, appendChunkScript, options)
+      const host = await getHost()
+      const variables = { path, from: offset, to: offset + chunk.length }
+      const scriptOptions = { runAs, variables, stdin: chunk, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
+      await runScriptOrThrow(host, `writing ${path}`, appendChunkScript, scriptOptions)
       return
     } catch (error) {
       const isTransient =

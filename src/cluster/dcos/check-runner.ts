@@ -25,38 +25,38 @@ const runnerOutputSchema = z.object({
  */
 export function parseFailedDcosChecks(output: string): readonly string[] {
   if (!hasDcosCheckRunner(output)) return []
-  return (['node-poststart', 'cluster'] as const).flatMap(kind => {
-    const line = output.split('\n').find(text => text.startsWith(`${kind}=`))
-    return parseFailures(kind, line?.slice(kind.length + 1).trim() ?? '')
+  return (['node-poststart', 'cluster'] as const).flatMap(checkKind => {
+    const reportLine = output.split('\n').find(outputLine => outputLine.startsWith(`${checkKind}=`))
+    return parseFailures(checkKind, reportLine?.slice(checkKind.length + 1).trim() ?? '')
   })
 }
 
-function parseFailures(kind: 'node-poststart' | 'cluster', text: string): readonly string[] {
+function parseFailures(checkKind: 'node-poststart' | 'cluster', reportJson: string): readonly string[] {
   let report: z.output<typeof runnerOutputSchema>
   try {
-    report = runnerOutputSchema.parse(JSON.parse(text))
+    report = runnerOutputSchema.parse(JSON.parse(reportJson))
   } catch {
-    return [`the ${kind} checks did not answer: ${JSON.stringify(text.slice(0, 80))}`]
+    return [`the ${checkKind} checks did not answer: ${JSON.stringify(reportJson.slice(0, 80))}`]
   }
-  if (report.error !== undefined) return [`the ${kind} checks were not run: ${report.error}`]
+  if (report.error !== undefined) return [`the ${checkKind} checks were not run: ${report.error}`]
   const checks = report.checks && !Array.isArray(report.checks) ? report.checks : {}
   const failedChecks = Object.entries(checks).filter(([, check]) => check.status !== 0)
   if (failedChecks.length > 0)
-    return failedChecks.map(([name, check]) => `check ${name} says ${check.status}: ${check.output.trim()}`)
-  if (report.status !== 0) return [`the ${kind} checks ended with status ${report.status}`]
+    return failedChecks.map(([checkName, check]) => `check ${checkName} says ${check.status}: ${check.output.trim()}`)
+  if (report.status !== 0) return [`the ${checkKind} checks ended with status ${report.status}`]
   // Every runner has built-in node checks: if none ran, something is wrong.
-  if (kind === 'node-poststart' && Object.keys(checks).length === 0) return ['no node-poststart check was run']
+  if (checkKind === 'node-poststart' && Object.keys(checks).length === 0) return ['no node-poststart check was run']
   return []
 }
 
 /** Returns the result of the named check, or undefined if there is no such check or it timed out. */
 export function parseDcosCheckResult(
-  name: string,
-  text: string,
+  checkName: string,
+  reportJson: string,
 ): { readonly passed: boolean; readonly text: string } | undefined {
   try {
-    const { checks } = runnerOutputSchema.parse(JSON.parse(text))
-    const check = checks && !Array.isArray(checks) ? checks[name] : undefined
+    const { checks } = runnerOutputSchema.parse(JSON.parse(reportJson))
+    const check = checks && !Array.isArray(checks) ? checks[checkName] : undefined
     return check && check.status <= 2 ? { passed: check.status === 0, text: check.output.trim() } : undefined
   } catch {
     return undefined

@@ -19,9 +19,9 @@ export interface OptionalMasterComponents {
  */
 export function parseMasterComponents(output: string): OptionalMasterComponents {
   const isPresent = (name: string): boolean => {
-    const value = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
-    if (value === undefined) throw new OperationError(`the script that looks what a master has did not say ${name}`)
-    return value === 'yes'
+    const yesOrNo = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
+    if (yesOrNo === undefined) throw new OperationError(`the script that looks what a master has did not say ${name}`)
+    return yesOrNo === 'yes'
   }
   const checkCopyable = (component: 'iam' | 'etcd', program: string): true | string => {
     if (isPresent(`${component}-program`)) return true

@@ -43,4 +43,4 @@ const unsafeChanges: readonly (readonly [keys: RegExp, why: string])[] = [
 
 /** Returns why this setting must not change on a running cluster, or undefined if we know no reason. */
 export const explainUnsafeSettingChange = (key: string): string | undefined =>
-  unsafeChanges.find(([keys]) => keys.test(key))?.[1]
+  unsafeChanges.find(([keyPattern]) => keyPattern.test(key))?.[1]

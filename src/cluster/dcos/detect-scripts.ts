@@ -39,10 +39,10 @@ const kinds = [
  */
 export const listDetectScripts = (settings: DcosSettings): readonly GenconfDetectScript[] =>
   kinds.flatMap(({ key, program, defaultSource, decides }) => {
-    const source = String(settings.get(`${key}_filename`) ?? defaultSource)
-    if (source === '' || settings.has(`${key}_contents`)) return []
+    const sourcePath = String(settings.get(`${key}_filename`) ?? defaultSource)
+    if (sourcePath === '' || settings.has(`${key}_contents`)) return []
     // The installer runs in `/` of its container, with genconf mounted there.
-    const relativePath = posix.resolve('/', source).slice(1)
+    const relativePath = posix.resolve('/', sourcePath).slice(1)
     return [
       {
         program: `/opt/mesosphere/bin/${program}`,

@@ -24,8 +24,8 @@ export type ExhibitorServerStatus = z.output<typeof serverStatusSchema>
  * Returns the status of each server. `isLeader` marks the ZooKeeper leader, and code 3 means "serving" (dcos/exhibitor
  * ClusterResource.java).
  */
-export const fetchExhibitorStatus = (service: HttpService): Promise<ExhibitorServerStatus[]> =>
-  fetchServiceJson(service, '/exhibitor/v1/cluster/status', z.array(serverStatusSchema))
+export const fetchExhibitorStatus = (exhibitor: HttpService): Promise<ExhibitorServerStatus[]> =>
+  fetchServiceJson(exhibitor, '/exhibitor/v1/cluster/status', z.array(serverStatusSchema))
 
 export const exhibitorServingCode = 3
 

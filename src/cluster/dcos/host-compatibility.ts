@@ -33,20 +33,20 @@ export function findHostUpgradeBlockers(
  */
 export function findHostUpgradeWarnings(
   { os = 'an unknown Linux', docker, kernel = '' }: HostFacts,
-  to: string,
+  targetVersion: string,
 ): readonly string[] {
   const testedSystems = [
     'centos',
     'rhel',
-    ...(isAtLeastVersion(to, '2.1') ? ['flatcar'] : ['ubuntu']),
-    ...(isAtLeastVersion(to, '2.0') ? [] : ['coreos', 'ol']),
+    ...(isAtLeastVersion(targetVersion, '2.1') ? ['flatcar'] : ['ubuntu']),
+    ...(isAtLeastVersion(targetVersion, '2.0') ? [] : ['coreos', 'ol']),
   ]
   // These EL7 kernels can leak memory with Docker (Red Hat's bug 1507149, RHSA-2019:3055).
   const leaks = kernel.includes('.el7') && !isAtLeastVersion(kernel.replace(/\.el7.*/, ''), '3.10.0-1062.4.1')
   return omitFalse(
     !testedSystems.includes(os) && `the support matrix of DC/OS does not list ${os} for this version`,
     docker === undefined && 'Docker was not found',
-    (docker && isAtLeastVersion(to, '1.13') && findUnsupportedDocker(docker, to)) || false,
+    (docker && isAtLeastVersion(targetVersion, '1.13') && findUnsupportedDocker(docker, targetVersion)) || false,
     leaks && isAtLeastVersion(docker ?? '0', '17.06') && `kernel ${kernel} can leak memory with Docker 17.06 and newer`,
   )
 }

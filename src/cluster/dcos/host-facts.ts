@@ -108,7 +108,7 @@ export function parseHostFacts(output: string): HostFacts {
   const keyValues = parseKeyValues(output)
   const { said, all, value, words } = keyValues
   const hasValue = (key: string, word: string) => (value(key) === undefined ? undefined : value(key) === word)
-  const number = (key: string) => parseInteger(all.get(key))
+  const readInteger = (key: string) => parseInteger(all.get(key))
   const entriesUnder = (key: string) =>
     said.flatMap(([name, value]) => (name.startsWith(`${key} `) ? [[name.slice(key.length + 1), value] as const] : []))
   const [slowSyncs, tooLarge] = parseCounts(all.get('zookeeper-journal'))
@@ -122,17 +122,17 @@ export function parseHostFacts(output: string): HostFacts {
     clock: getClockStatus(hasValue('clock', 'yes'), parseDcosCheckResult('clock_sync', all.get('clock-check') ?? '')),
     os: value('os'),
     kernel: value('kernel'),
-    memoryKib: number('memory'),
-    swappedKib: number('swapped'),
-    disks: entriesUnder('disk').flatMap(([folder, value]) => {
-      const [, kib, freeKib, mount] = /^(\d+) (\d+) (.+)$/.exec(value) ?? []
-      return mount === undefined ? [] : [{ folder, kib: Number(kib), freeKib: Number(freeKib), mount }]
+    memoryKib: readInteger('memory'),
+    swappedKib: readInteger('swapped'),
+    disks: entriesUnder('disk').flatMap(([folder, diskText]) => {
+      const [, totalKib, freeKib, mount] = /^(\d+) (\d+) (.+)$/.exec(diskText) ?? []
+      return mount === undefined ? [] : [{ folder, kib: Number(totalKib), freeKib: Number(freeKib), mount }]
     }),
     noexec: words('noexec'),
     hasIpset: value('ipset') !== undefined,
     hasIpv6: hasValue('ipv6', 'on'),
     lacksIpv6: hasValue('ipv6', 'missing'),
-    mesosStarts: number('mesos-starts'),
+    mesosStarts: readInteger('mesos-starts'),
     slowSyncs,
     tooLarge,
     outOfMemory,
@@ -167,20 +167,20 @@ function getClockStatus(
 
 /** Parses counts like `3 0 ended 0`. A count of zero is trusted only if the journal was read to its end. */
 function parseCounts(text = ''): readonly (number | undefined)[] {
-  const [, counts, exit] = /^((?:\d+ )+)ended (\d+)$/.exec(text) ?? []
-  return (counts ?? '')
+  const [, countsText, exitCode] = /^((?:\d+ )+)ended (\d+)$/.exec(text) ?? []
+  return (countsText ?? '')
     .trim()
     .split(' ')
-    .map(count => (exit === '0' || Number(count) > 0 ? parseInteger(count) : undefined))
+    .map(countText => (exitCode === '0' || Number(countText) > 0 ? parseInteger(countText) : undefined))
 }
 
 const parseInteger = (text: string | undefined): number | undefined =>
   /^\d{1,15}$/.test(text ?? '') ? Number(text) : undefined
 
-function parseUnitStarts(unit: string, value: string): readonly (readonly [string, UnitStarts])[] {
+function parseUnitStarts(unit: string, propertiesText: string): readonly (readonly [string, UnitStarts])[] {
   if (!watchedUnits.includes(unit)) return []
-  const last = parseInteger(/ExecMainStartTimestampMonotonic=(\d+)/.exec(value)?.[1])
-  const restarts = parseInteger(/NRestarts=(\d+)/.exec(value)?.[1])
+  const last = parseInteger(/ExecMainStartTimestampMonotonic=(\d+)/.exec(propertiesText)?.[1])
+  const restarts = parseInteger(/NRestarts=(\d+)/.exec(propertiesText)?.[1])
   return last ? [[unit, { last, restarts }]] : []
 }
 

@@ -18,16 +18,16 @@ const isFullForZookeeper = ({ folder, freeKib }: HostFacts['disks'][number]): bo
 const gibibytes = (kib: number): string => `${(kib / 1024 / 1024).toFixed(1)} GB`
 
 /**
- * Reports disks that are low on space. Less than `limit` percent free is a warning. Less than half of that, or under 2
+ * Reports disks that are low on space. Less than `minFreePercent` percent free is a warning. Less than half of that, or under 2
  * GB for ZooKeeper, is an error.
  */
-export function findLowDiskSpaceProblem({ disks }: HostFacts, limit: number): NodeCheckProblem {
+export function findLowDiskSpaceProblem({ disks }: HostFacts, minFreePercent: number): NodeCheckProblem {
   if (disks.length === 0) return notMeasuredWarning('how full its disks are')
-  const full = disks.filter(disk => disk.freeKib * 100 < disk.kib * limit || isFullForZookeeper(disk))
-  const isBad = full.some(disk => disk.freeKib * 200 < disk.kib * limit || isFullForZookeeper(disk))
+  const full = disks.filter(disk => disk.freeKib * 100 < disk.kib * minFreePercent || isFullForZookeeper(disk))
+  const isCritical = full.some(disk => disk.freeKib * 200 < disk.kib * minFreePercent || isFullForZookeeper(disk))
   const message = [...new Set(full.map(({ mount, freeKib }) => `${gibibytes(freeKib)} free on ${mount}`))].join(' and ')
   if (full.length === 0) return undefined
-  return isBad ? message : { message, severity: 'warning' }
+  return isCritical ? message : { message, severity: 'warning' }
 }
 
 export const findInterruptedPackageSwap = ({ brokenSwap }: HostFacts): NodeCheckProblem =>
@@ -47,18 +47,18 @@ export const minSystemdVersion = 218
  */
 const noexecTmpSince: Readonly<Record<string, string>> = { '1.11': '1.11.11', '1.12': '1.12.4', '1.13': '1.13.1' }
 
-function supportsNoexecTmp(version: string): boolean {
-  const line = version.split('.', 2).join('.')
-  return compareNamesNaturally(version, noexecTmpSince[line] ?? '2.0') >= 0
+function supportsNoexecTmp(dcosVersion: string): boolean {
+  const releaseSeries = dcosVersion.split('.', 2).join('.')
+  return compareNamesNaturally(dcosVersion, noexecTmpSince[releaseSeries] ?? '2.0') >= 0
 }
 
 /**
  * Lists the requirements that the host fails: executable folders, ipset and a recent systemd. `version` is the DC/OS
  * version that will run on it.
  */
-export function listMissingHostRequirements(host: HostFacts, version = host.version): readonly string[] {
-  const { hasIpset, systemd } = host
-  const noexecFolders = host.noexec.filter(folder => folder !== '/tmp' || !supportsNoexecTmp(version ?? '1.10'))
+export function listMissingHostRequirements(hostFacts: HostFacts, version = hostFacts.version): readonly string[] {
+  const { hasIpset, systemd } = hostFacts
+  const noexecFolders = hostFacts.noexec.filter(folder => folder !== '/tmp' || !supportsNoexecTmp(version ?? '1.10'))
   return [
     ...(noexecFolders.length > 0 ? [`nothing can be executed in ${noexecFolders.join(' and ')}`] : []),
     ...(hasIpset ? [] : ['no ipset']),

@@ -50,21 +50,21 @@ const configFileSchema = jsonText(
 
 /**
  * Returns undefined if the files don't name a version.
- * @param facts the texts of `installedDcosFiles`, by path
+ * @param textByPath the texts of `installedDcosFiles`, by path
  */
-export function parseInstalledDcos(facts: ReadonlyMap<string, string>): InstalledDcos | undefined {
-  const file = versionFileSchema.safeParse(facts.get(dcosVersionFile)).data
-  const config = configFileSchema.safeParse(facts.get(expandedConfigFile)).data
+export function parseInstalledDcos(textByPath: ReadonlyMap<string, string>): InstalledDcos | undefined {
+  const versionInfo = versionFileSchema.safeParse(textByPath.get(dcosVersionFile)).data
+  const expandedConfig = configFileSchema.safeParse(textByPath.get(expandedConfigFile)).data
   return (
-    file && {
-      version: file.version,
-      commit: file['dcos-image-commit'],
-      packages: config?.cluster_packages && hashPackageIds(config.cluster_packages),
-      bootstrapUrl: config?.bootstrap_url,
+    versionInfo && {
+      version: versionInfo.version,
+      commit: versionInfo['dcos-image-commit'],
+      packages: expandedConfig?.cluster_packages && hashPackageIds(expandedConfig.cluster_packages),
+      bootstrapUrl: expandedConfig?.bootstrap_url,
       // resolv.conf supports only port 53.
-      resolvers: (config?.resolvers ?? []).map(resolver => resolver.replace(/:53$/, '')).filter(isIPv4),
-      masterList: config?.master_discovery === 'static' ? config.master_list : undefined,
-      settings: parseInstalledSettings(facts),
+      resolvers: (expandedConfig?.resolvers ?? []).map(resolver => resolver.replace(/:53$/, '')).filter(isIPv4),
+      masterList: expandedConfig?.master_discovery === 'static' ? expandedConfig.master_list : undefined,
+      settings: parseInstalledSettings(textByPath),
     }
   )
 }
@@ -75,9 +75,9 @@ export function parseInstalledDcos(facts: ReadonlyMap<string, string>): Installe
  */
 export function parseInstalledSettings(facts: ReadonlyMap<string, string>): DcosSettings | undefined {
   const expandedConfig = jsonText(z.record(z.string(), z.unknown())).safeParse(facts.get(expandedConfigFile)).data ?? {}
-  const files = Object.entries(expandedConfig).filter(([key]) => key.endsWith('_contents'))
+  const contentsEntries = Object.entries(expandedConfig).filter(([key]) => key.endsWith('_contents'))
   try {
-    return new Map([...files, ...parseDcosSettings(Buffer.from(facts.get(configYamlFile) ?? ''))])
+    return new Map([...contentsEntries, ...parseDcosSettings(Buffer.from(facts.get(configYamlFile) ?? ''))])
   } catch {
     return undefined
   }

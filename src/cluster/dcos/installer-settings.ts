@@ -19,24 +19,24 @@ export async function fetchInstallerSettings(
   host: ScriptRunner,
   { ids, repository }: InstallerPackages,
 ): Promise<DcosSettings> {
-  const id = ids.find(packageId => packageId.startsWith('dcos-config--'))
-  if (id === undefined) throw new OperationError('it has no package dcos-config')
-  const url = `${repository}/packages/dcos-config/${id}.tar.xz`
+  const configPackageId = ids.find(packageId => packageId.startsWith('dcos-config--'))
+  if (configPackageId === undefined) throw new OperationError('it has no package dcos-config')
+  const packageUrl = `${repository}/packages/dcos-config/${configPackageId}.tar.xz`
   const read = async (path: string) => {
-    const args = [url, path.replace('opt/mesosphere/', '')]
+    const args = [packageUrl, path.replace('opt/mesosphere/', '')]
     const options = { purpose: "reading the installer's settings", runAs: 'login', args, timeoutMs: 60_000 } as const
     const { exit, stdout, stderr } = await host.run(readFromPackageScript, options)
-    if (exit !== 0) throw new OperationError(`${redactUrl(url)} can't be read: ${stderr.trim().split('\n')[0]}`)
+    if (exit !== 0) throw new OperationError(`${redactUrl(packageUrl)} can't be read: ${stderr.trim().split('\n')[0]}`)
     return [path, stdout] as const
   }
   const settings = parseInstalledSettings(new Map(await Promise.all([configYamlFile, expandedConfigFile].map(read))))
-  if (!settings) throw new OperationError(`${redactUrl(url)} has no readable settings`)
+  if (!settings) throw new OperationError(`${redactUrl(packageUrl)} has no readable settings`)
   return settings
 }
 
 /** Returns the names of the settings that differ from the backup's, with `masters` as its master_list. */
 export const listUnwantedChanges = (
-  backup: DcosSettings,
-  installer: DcosSettings,
+  backupSettings: DcosSettings,
+  installerSettings: DcosSettings,
   masters: readonly string[],
-): readonly string[] => listChangedSettings(new Map([...backup, ['master_list', masters]]), installer)
+): readonly string[] => listChangedSettings(new Map([...backupSettings, ['master_list', masters]]), installerSettings)

@@ -12,7 +12,7 @@ export function parseKeyValues(output: string) {
   return {
     said: entries,
     all: valueByKey,
-    value: (name: string): string | undefined => valueByKey.get(name) || undefined,
+    value: (wantedKey: string): string | undefined => valueByKey.get(wantedKey) || undefined,
     values: (name: string): readonly string[] => entries.flatMap(([key, text]) => (key === name ? [text] : [])),
     words: (name: string): readonly string[] => (valueByKey.get(name) ?? '').split(/\s+/).filter(word => word !== ''),
   }

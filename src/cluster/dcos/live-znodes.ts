@@ -41,17 +41,17 @@ export function findZnodeInUseWarnings(target: ByteString, below: Iterable<ByteS
     ({ path }) => isAtOrBelow(target, path) || isAtOrBelow(path, target),
   )
 
-  const services = new Set<string>()
+  const serviceNames = new Set<string>()
   for (const path of [target, ...below]) {
-    const name = serviceZnodePattern.exec(path)?.[1]
-    if (name) services.add(name)
+    const serviceName = serviceZnodePattern.exec(path)?.[1]
+    if (serviceName) serviceNames.add(serviceName)
   }
-  for (const name of [...services].sort()) {
-    const path = `${serviceZnodePrefix}${name}`
+  for (const serviceName of [...serviceNames].sort()) {
+    const path = `${serviceZnodePrefix}${serviceName}`
     warnings.push({
       path,
-      owner: `the state of the service ${name}`,
-      first: `stop the scheduler of ${name} in Marathon`,
+      owner: `the state of the service ${serviceName}`,
+      first: `stop the scheduler of ${serviceName} in Marathon`,
     })
   }
   return warnings

@@ -25,14 +25,14 @@ const parseMemberList = (path: string, data: Buffer | null | undefined): MemberL
   addresses: data?.toString().match(/\d+(\.\d+){3}/g) ?? [],
 })
 
-/** Adds an edit for each list that names another address than those of `masters`. */
+/** Adds an edit for each list that names another address than those of `masterAddresses`. */
 export function withCurrentMembers(
   edits: ZnodeEdits | undefined,
-  lists: readonly MemberList[],
-  masters: readonly string[],
+  memberLists: readonly MemberList[],
+  masterAddresses: readonly string[],
 ): ZnodeEdits | undefined {
-  const set = lists
-    .filter(({ addresses }) => addresses.some(address => !masters.includes(address)))
-    .map(({ path }) => ({ path, data: JSON.stringify({ nodes: masters }) }))
+  const set = memberLists
+    .filter(({ addresses }) => addresses.some(address => !masterAddresses.includes(address)))
+    .map(({ path }) => ({ path, data: JSON.stringify({ nodes: masterAddresses }) }))
   return set.length === 0 ? edits : { leaveOut: [], keep: [], ...edits, set: [...(edits?.set ?? []), ...set] }
 }

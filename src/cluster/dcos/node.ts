@@ -122,11 +122,11 @@ export interface ExpectedNodeIdentity {
  */
 export function findIdentityProblems(node: NodeStatus, expected: ExpectedNodeIdentity): readonly string[] {
   const problems: string[] = []
-  const isAddress =
+  const hasExpectedAddress =
     node.detectIp === undefined ? node.addresses.includes(expected.address) : node.detectIp === expected.address
-  if (!isAddress && node.detectIp !== undefined && !isIPv4(node.detectIp))
+  if (!hasExpectedAddress && node.detectIp !== undefined && !isIPv4(node.detectIp))
     problems.push(`its ${detectIpFile} prints ${describeBadDetectIpOutput(node.detectIp)}`)
-  else if (!isAddress)
+  else if (!hasExpectedAddress)
     problems.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${expected.address}`)
   const roles = expected.role === 'master' ? ['master'] : ['slave', 'slave_public']
   const [own, ...otherRoles] = node.roles

@@ -35,22 +35,22 @@ export async function listInstallerPackages(
   // Up to 1.10.4, the list itself is in the script.
   const inlineList = readSetupFlag(script, 'cluster-packages.json')
   if (inlineList !== undefined) return { ids: parseList(inlineList, `the list in ${url}`), repository }
-  const id = readSetupFlag(script, 'cluster-package-list')
-  if (!id || !/^\w{1,128}$/.test(id)) throw new OperationError(`${url} names no package list`)
-  const listUrl = `${repository}/package_lists/${id}.package_list.json`
+  const packageListId = readSetupFlag(script, 'cluster-package-list')
+  if (!packageListId || !/^\w{1,128}$/.test(packageListId)) throw new OperationError(`${url} names no package list`)
+  const listUrl = `${repository}/package_lists/${packageListId}.package_list.json`
   return { ids: parseList(await download(listUrl), listUrl), repository }
 }
 
 /** Returns the SHA-256 of the ids of those packages, comparable to `NodeStatus.packages`. */
-export const hashInstallerPackageIds = async (...source: Parameters<typeof listInstallerPackages>): Promise<string> =>
-  hashPackageIds((await listInstallerPackages(...source)).ids)
+export const hashInstallerPackageIds = async (...args: Parameters<typeof listInstallerPackages>): Promise<string> =>
+  hashPackageIds((await listInstallerPackages(...args)).ids)
 
 const packageIdsSchema = z.array(z.string().regex(/^\S+--\S+$/)).min(1)
 
-function parseList(text: string, name: string): readonly string[] {
+function parseList(text: string, sourceLabel: string): readonly string[] {
   try {
     return packageIdsSchema.parse(JSON.parse(text))
   } catch {
-    throw new OperationError(`${name} is not a list of packages`)
+    throw new OperationError(`${sourceLabel} is not a list of packages`)
   }
 }

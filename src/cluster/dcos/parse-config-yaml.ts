@@ -20,19 +20,19 @@ export function parseDcosSettings(bytes: Buffer): DcosSettings {
     if (problem) throw new YamlSyntaxError(problem.line, problem.says)
     const { value } = loadLikePyYaml(text)
     if (!(value instanceof Map)) throw new OperationError('it contains no settings')
-    return new Map([...value].map(([key, entry]) => [toJsonKey(key, entry.line), toSetting(entry)]))
+    return new Map([...value].map(([key, yamlValue]) => [toJsonKey(key, yamlValue.line), toSetting(yamlValue)]))
   } catch (error) {
     throw error instanceof YamlSyntaxError ? new OperationError(`line ${error.line}: ${error.message}`) : error
   }
 }
 
-function toSetting(entry: LoadedYaml): unknown {
-  const { line, value } = entry
+function toSetting(yamlValue: LoadedYaml): unknown {
+  const { line, value } = yamlValue
   if (value === null) throw new YamlSyntaxError(line, 'the installer refuses a setting without a value; remove it')
   if (typeof value === 'number')
     throw new YamlSyntaxError(line, 'the installer refuses a number with a decimal point; put it in quotes')
   if (typeof value === 'bigint') return String(value)
-  return typeof value === 'string' ? fromStoredText(value) : toJsonValue(entry)
+  return typeof value === 'string' ? fromStoredText(value) : toJsonValue(yamlValue)
 }
 
 function fromStoredText(text: string): unknown {
@@ -56,7 +56,7 @@ function toJsonValue({ line, value }: LoadedYaml): unknown {
   return Object.fromEntries([...value].map(([key, entry]) => [toJsonKey(key, entry.line), toJsonValue(entry)]))
 }
 
-function toJsonKey(key: YamlScalar, line: number): string {
+function toJsonKey(key: YamlScalar, lineNumber: number): string {
   if (key !== yamlDate && typeof key !== 'number') return String(key)
-  throw new YamlSyntaxError(line, 'a key is a date or a number with a decimal point; put it in quotes')
+  throw new YamlSyntaxError(lineNumber, 'a key is a date or a number with a decimal point; put it in quotes')
 }

@@ -43,17 +43,17 @@ export type UpgradePathVerdict =
   | { readonly path: 'refused'; readonly reason: string }
 
 export function classifyUpgradePath(from: string, to: string): UpgradePathVerdict {
-  const a = parse(from)
+  const parsedFrom = parse(from)
   const b = parse(to)
-  if (!a || !b) return { path: 'refused', reason: `${a ? to : from} is not a DC/OS version` }
+  if (!parsedFrom || !b) return { path: 'refused', reason: `${parsedFrom ? to : from} is not a DC/OS version` }
   const defect = from === to ? undefined : badReleases[to]
   if (defect) return { path: 'refused', reason: `DC/OS ${to} must not be installed: ${defect}` }
-  const order = a.major - b.major || a.minor - b.minor || a.patch - b.patch
+  const order = parsedFrom.major - b.major || parsedFrom.minor - b.minor || parsedFrom.patch - b.patch
   if (order > 0) return { path: 'refused', reason: `${from} to ${to} is a downgrade, which DC/OS does not support` }
   // Any patch upgrade is allowed, even one that skips releases: 1.13.8 and 2.0.3 must be skipped.
-  if (a.major === b.major && a.minor === b.minor) return { path: 'documented' }
+  if (parsedFrom.major === b.major && parsedFrom.minor === b.minor) return { path: 'documented' }
   const isDocumented = documentedPaths.some(
-    ([source, targets]) => isInRange(a, source) && targets.some(target => isInRange(b, target)),
+    ([sourceRange, targets]) => isInRange(parsedFrom, sourceRange) && targets.some(target => isInRange(b, target)),
   )
   return isDocumented
     ? { path: 'documented' }
@@ -64,11 +64,11 @@ export function classifyUpgradePath(from: string, to: string): UpgradePathVerdic
  * Returns the intermediate releases on a documented upgrade path, as few and as new as possible. The list is empty if
  * there is no such path.
  */
-export function findIntermediateReleases(from: string, to: string): readonly string[] {
+export function findIntermediateReleases(from: string, toVersion: string): readonly string[] {
   const seenReleases = new Set([from])
   let routes: readonly (readonly string[])[] = [[]]
   while (routes.length > 0) {
-    const foundRoute = routes.find(route => classifyUpgradePath(route.at(-1) ?? from, to).path === 'documented')
+    const foundRoute = routes.find(route => classifyUpgradePath(route.at(-1) ?? from, toVersion).path === 'documented')
     if (foundRoute) return foundRoute
     routes = routes.flatMap(way => {
       const nextReleases = releases.filter(
@@ -87,8 +87,8 @@ interface Version {
   readonly patch: number
 }
 
-function parse(text: string): Version | undefined {
-  const match = /^(\d+)\.(\d+)\.(\d+)$/.exec(text)
+function parse(versionText: string): Version | undefined {
+  const match = /^(\d+)\.(\d+)\.(\d+)$/.exec(versionText)
   return match ? { major: Number(match[1]), minor: Number(match[2]), patch: Number(match[3]) } : undefined
 }
 
@@ -108,10 +108,10 @@ function isInRange(version: Version, range: string): boolean {
 /** Every release that the table names, newest first. */
 const releases: readonly string[] = [
   ...new Set(
-    documentedPaths.flatMap(([from, to]) =>
-      [from, ...to].flatMap(range => {
-        const [, minor = '', first = '', last = first] = /^(\d+\.\d+)\.(\d+)(?:-(\d+))?$/.exec(range) ?? []
-        return Array.from({ length: Number(last) - Number(first) + 1 }, (_, i) => `${minor}.${Number(first) + i}`)
+    documentedPaths.flatMap(([sourceRange, targetRanges]) =>
+      [sourceRange, ...targetRanges].flatMap(range => {
+        const [, series = '', first = '', lastPatch = first] = /^(\d+\.\d+)\.(\d+)(?:-(\d+))?$/.exec(range) ?? []
+        return Array.from({ length: Number(lastPatch) - Number(first) + 1 }, (_, i) => `${series}.${Number(first) + i}`)
       }),
     ),
   ),

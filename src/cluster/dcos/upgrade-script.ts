@@ -21,8 +21,8 @@ export function parseUpgradeScriptVersions(text: string): UpgradeScriptVersions 
  */
 export function hashUpgradeScriptPackageIds(text: string): string | undefined {
   const [, argsText] = /^pkgpanda activate (.+)$/m.exec(text) ?? []
-  const ids = argsText?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
-  return ids.length > 0 ? hashPackageIds(ids) : undefined
+  const packageIds = argsText?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
+  return packageIds.length > 0 ? hashPackageIds(packageIds) : undefined
 }
 
 /** Returns the SHA-256 of the ids, sorted and one on each line, as node-status.sh computes it from the active packages. */
@@ -60,8 +60,8 @@ export async function fetchScriptDigest(host: ScriptRunner, url: string): Promis
   return output.trim().split(/\s/)[0] ?? ''
 }
 
-async function fetchThrough(host: ScriptRunner, script: string, url: string): Promise<string> {
-  const result = await host.run(script, {
+async function fetchThrough(host: ScriptRunner, downloadScript: string, url: string): Promise<string> {
+  const result = await host.run(downloadScript, {
     purpose: 'downloading a script',
     runAs: 'login',
     args: [url],

@@ -53,16 +53,16 @@ export async function describeClockSkew(ctx: ClusterContext): Promise<Suggestion
 async function findOffsetMs(ctx: ClusterContext): Promise<number> {
   const mastersMs = await readMastersOffsetMs(ctx)
   if (mastersMs === undefined || clocksAgree(0, mastersMs)) return 0
-  const [storeTime, search] = await Promise.all([
+  const [storeTime, backupSearch] = await Promise.all([
     ctx.store().then(readStoreClock, () => undefined),
     findNewestBackup(ctx).catch(() => undefined),
   ])
-  const offsetOf = (time: Date | undefined) => time && time.getTime() - Date.now()
+  const toOffsetMs = (time: Date | undefined) => time && time.getTime() - Date.now()
   return chooseClockOffsetMs({
     mastersMs,
-    storeMs: offsetOf(storeTime),
+    storeMs: toOffsetMs(storeTime),
     isBucket: ctx.file.store !== undefined && 's3' in ctx.file.store,
-    newestBackupMs: offsetOf(search?.newest?.takenAt),
+    newestBackupMs: toOffsetMs(backupSearch?.newest?.takenAt),
   })
 }
 
@@ -73,17 +73,17 @@ async function findOffsetMs(ctx: ClusterContext): Promise<number> {
 async function readMastersOffsetMs(ctx: ClusterContext): Promise<number | undefined> {
   const { file, hosts, atLogin, setupAtLogin } = ctx
   const reachedMasters = file.masters.filter(({ name }) => atLogin?.has(name) || setupAtLogin?.has(name))
-  const results = await Promise.allSettled(
+  const settledOffsets = await Promise.allSettled(
     reachedMasters.map(async ({ name }) => {
       const host = await hosts.host(name)
       const { stdout } = await host.run('date +%s', { purpose: 'reading its clock', runAs: 'login', timeoutMs: 5000 })
       return Number(/^\d{1,11}$/m.exec(stdout)?.[0]) * 1000 - Date.now()
     }),
   )
-  const offsets = results
+  const offsetsMs = settledOffsets
     .flatMap(result => (result.status === 'fulfilled' && Number.isFinite(result.value) ? result.value : []))
     .toSorted((a, b) => a - b)
   // With two middle values, take the one closer to this host's clock.
-  const middle = offsets.slice(Math.floor((offsets.length - 1) / 2), Math.floor(offsets.length / 2) + 1)
-  return middle.toSorted((a, b) => Math.abs(a) - Math.abs(b))[0]
+  const middleOffsets = offsetsMs.slice(Math.floor((offsetsMs.length - 1) / 2), Math.floor(offsetsMs.length / 2) + 1)
+  return middleOffsets.toSorted((a, b) => Math.abs(a) - Math.abs(b))[0]
 }

@@ -29,24 +29,24 @@ export interface NodesRunningSteps {
 /**
  * Returns the steps that are running on nodes. Asks the masters, a sample of agents, and agents known to have a step,
  * until each has reported that it runs none.
- * @param agents `recheckNodes` lists more agents to ask, since this run may have left a step there. `liveNodes`
+ * @param agentGroups `recheckNodes` lists more agents to ask, since this run may have left a step there. `liveNodes`
  * lists the agents that are up; the others are asked once they are.
  */
 export async function findNodesRunningSteps(
   ctx: ClusterContext,
-  agents: { readonly recheckNodes: readonly NodeName[]; readonly liveNodes: ReadonlySet<NodeName> },
+  agentGroups: { readonly recheckNodes: readonly NodeName[]; readonly liveNodes: ReadonlySet<NodeName> },
 ): Promise<NodesRunningSteps> {
   const masters = listMasterNames(ctx)
-  const memory = getBusyNodeCache(ctx)
-  memory.unanswered ??= await listNodesToQuery(ctx)
-  const { steps: known, unanswered } = memory
-  for (const node of agents.recheckNodes) unanswered.set(node, true)
+  const busyNodeCache = getBusyNodeCache(ctx)
+  busyNodeCache.unanswered ??= await listNodesToQuery(ctx)
+  const { steps: known, unanswered } = busyNodeCache
+  for (const node of agentGroups.recheckNodes) unanswered.set(node, true)
   const busyNodes = [...known.keys()]
   const queriedNodes = [...new Set([...unanswered.keys(), ...busyNodes])].filter(
-    node => masters.includes(node) || (agents.liveNodes.has(node) && ctx.nodes.has(node)),
+    node => masters.includes(node) || (agentGroups.liveNodes.has(node) && ctx.nodes.has(node)),
   )
   const { steps, unknown } = await findRunningSteps(ctx, queriedNodes)
-  for (const node of queriedNodes.filter(node => !unknown.some(entry => entry.node === node))) {
+  for (const node of queriedNodes.filter(node => !unknown.some(unknownNode => unknownNode.node === node))) {
     known.delete(node)
     unanswered.delete(node)
   }
@@ -57,10 +57,10 @@ export async function findNodesRunningSteps(
 }
 
 async function listNodesToQuery(ctx: ClusterContext): Promise<Map<NodeName, boolean>> {
-  const [{ agents }, watchedAgents] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
+  const [{ agents }, flaggedAgents] = await Promise.all([sampleAgents(ctx), readAgentsNeedingAttention(ctx)])
   const masters = listMasterNames(ctx)
   return new Map([
     ...[...agents.map(({ name }) => name), ...masters].map(node => [node, false] as const),
-    ...[...watchedAgents, ...listNodesWithUnfinishedStep(ctx)].map(node => [node, !masters.includes(node)] as const),
+    ...[...flaggedAgents, ...listNodesWithUnfinishedStep(ctx)].map(node => [node, !masters.includes(node)] as const),
   ])
 }

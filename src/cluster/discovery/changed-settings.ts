@@ -24,7 +24,7 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   const [firstChange] = changes
   if (!firstChange) return undefined
   const summary = [...Map.groupBy(changes, ({ difference }) => difference)]
-    .map(([message, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${message}`)
+    .map(([differenceText, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${differenceText}`)
     .join('; ')
   const applyHint = suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
   const renewHint = prefixSuggestion(
@@ -48,6 +48,6 @@ export async function refuseIfSettingsChanged(ctx: ClusterContext, plan?: DcosPl
   if (plan && (!plan.lock.startsWith('changing') || getRunbookTraits(plan).changesMembers)) return
   const { members = [] } = ctx.file
   await Promise.allSettled(members.map(async ({ name }) => ctx.hosts.host(name)))
-  const change = findChangedSettings(ctx)
-  if (change) throw refusedError(formatChangedSettings(change), ...change.suggestions)
+  const changedSettings = findChangedSettings(ctx)
+  if (changedSettings) throw refusedError(formatChangedSettings(changedSettings), ...changedSettings.suggestions)
 }

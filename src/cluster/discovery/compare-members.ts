@@ -44,23 +44,23 @@ const suspiciousPauseMs = 50
 /** Compares the members' znode counts, using only `srvr`. Misses a write that left the count unchanged. */
 export async function compareMemberZnodeCounts(
   ctx: ZookeeperQueryContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
   const rounds: ZnodeCountRound[] = []
   const silentMembers: UncomparedMember[] = []
-  for (let queriedNames = names; ; ) {
+  for (let queriedNames = memberNames; ; ) {
     const answers = await Promise.all(queriedNames.map(name => sampleCount(ctx, name)))
-    const round = answers.flatMap(answer => ('reason' in answer ? [] : [answer]))
+    const roundSamples = answers.flatMap(answer => ('reason' in answer ? [] : [answer]))
     silentMembers.push(...answers.filter(answer => 'reason' in answer))
-    queriedNames = round.map(({ name }) => name)
-    rounds.push(round)
+    queriedNames = roundSamples.map(({ name }) => name)
+    rounds.push(roundSamples)
     const servingRounds = rounds.map(samples => samples.filter(({ name }) => queriedNames.includes(name)))
     const { isSuspicious, ...comparison } = compareZnodeCounts(servingRounds, listZookeeperVoters(ctx))
     if (comparison.notCompared.length === 0 || rounds.length >= (isSuspicious ? maxRoundsIfSuspicious : maxRounds)) {
       const notCompared = [...silentMembers, ...comparison.notCompared]
-      const leader = round.find(({ isLeader }) => isLeader)?.name
+      const leader = roundSamples.find(({ isLeader }) => isLeader)?.name
       const shell = listMastersWithShell(ctx).length === 0 && ({ isWithoutShell: true } as const)
-      return rememberDivergedMembers(ctx, { ...comparison, ...shell, notCompared, leader, liveMembers: round })
+      return rememberDivergedMembers(ctx, { ...comparison, ...shell, notCompared, leader, liveMembers: roundSamples })
     }
     if (isSuspicious) await pause(suspiciousPauseMs)
   }
@@ -86,37 +86,37 @@ const copyTimeoutMs = 30_000
  */
 export async function compareMemberCountsAndDigests(
   ctx: ZookeeperQueryContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
-  const counts = await compareMemberZnodeCounts(ctx, names)
+  const counts = await compareMemberZnodeCounts(ctx, memberNames)
   if (hasDivergedMembers(counts) || counts.liveMembers.length < 2) return counts
-  const withDigest = counts.liveMembers.filter(({ version }) => serverVersionHasTreeDigest(version))
-  const doubts = (await Promise.all(withDigest.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
+  const digestMembers = counts.liveMembers.filter(({ version }) => serverVersionHasTreeDigest(version))
+  const doubts = (await Promise.all(digestMembers.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
   if (doubts.length === 0) return counts
   if (counts.isWithoutShell) return { ...counts, notCompared: [...counts.notCompared, ...doubts] }
-  const trees = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
-  const notCompared = trees.notCompared.map(({ name, reason }) => {
-    const doubt = doubts.find(entry => entry.name === name)
+  const treeComparison = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
+  const notCompared = treeComparison.notCompared.map(({ name, reason }) => {
+    const doubt = doubts.find(memberDoubt => memberDoubt.name === name)
     return { name, reason: doubt ? `${doubt.reason}, and ${reason}` : reason }
   })
-  return { ...trees, notCompared }
+  return { ...treeComparison, notCompared }
 }
 
 /** Compares each znode if the members' files can be read, and else their counts. */
 export async function compareMembersAsFarAsPossible(
   ctx: ZookeeperQueryContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
-  const counts = await compareMemberZnodeCounts(ctx, names)
-  return counts.isWithoutShell ? counts : addTreeComparison(ctx, counts)
+  const countComparison = await compareMemberZnodeCounts(ctx, memberNames)
+  return countComparison.isWithoutShell ? countComparison : addTreeComparison(ctx, countComparison)
 }
 
 /** Copies the files of every member, and compares each znode. */
 export const compareMembersZnodeByZnode = async (
   ctx: ZookeeperQueryContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
   signal?: AbortSignal,
-): Promise<ZnodeByZnodeComparison> => addTreeComparison(ctx, await compareMemberZnodeCounts(ctx, names), signal)
+): Promise<ZnodeByZnodeComparison> => addTreeComparison(ctx, await compareMemberZnodeCounts(ctx, memberNames), signal)
 
 /**
  * Adds a comparison of the members' files. A difference in the counts stands even if the files don't show it, because
@@ -124,17 +124,17 @@ export const compareMembersZnodeByZnode = async (
  */
 async function addTreeComparison(
   ctx: ZookeeperQueryContext,
-  counts: MemberComparisonResult,
+  countComparison: MemberComparisonResult,
   signal?: AbortSignal,
 ): Promise<ZnodeByZnodeComparison> {
   const { compareMemberTrees } = await import('./member-trees.ts')
-  const names = counts.liveMembers.map(({ name }) => name)
-  const ofFiles = await compareMemberTrees(ctx, names, signal)
-  if (hasDivergedMembers(counts) && (!hasDivergedMembers(ofFiles) || ofFiles.notCompared.length > 0))
-    return { ...counts, ofFiles }
-  const silentMembers = counts.notCompared.filter(({ name }) => !names.includes(name))
+  const liveMemberNames = countComparison.liveMembers.map(({ name }) => name)
+  const ofFiles = await compareMemberTrees(ctx, liveMemberNames, signal)
+  if (hasDivergedMembers(countComparison) && (!hasDivergedMembers(ofFiles) || ofFiles.notCompared.length > 0))
+    return { ...countComparison, ofFiles }
+  const silentMembers = countComparison.notCompared.filter(({ name }) => !liveMemberNames.includes(name))
   return rememberDivergedMembers(ctx, {
-    ...counts,
+    ...countComparison,
     ...ofFiles,
     ofFiles,
     notCompared: [...silentMembers, ...ofFiles.notCompared],
@@ -151,14 +151,14 @@ async function findDigestDoubt(ctx: ZookeeperQueryContext, name: NodeName): Prom
       ? 'it reports digest mismatches'
       : undefined
   const checkFiles = async () => {
-    const server = getZookeeperServerSettings(ctx, name)
-    const options = { runAs: server, variables: getDataFolderVariables(server), timeoutMs: 15_000 }
+    const serverSettings = getZookeeperServerSettings(ctx, name)
+    const options = { runAs: serverSettings, variables: getDataFolderVariables(serverSettings), timeoutMs: 15_000 }
     const host = await ctx.hosts.host(name)
     const output = await runScriptOrThrow(host, 'reading its tree digest', printDataFileHeadsAndTailsScript, options)
     return findSignsOfDivergenceFromLeader(output)
   }
-  const signs = await Promise.allSettled([checkCounters(), checkFiles()])
-  return signs.flatMap(result =>
+  const settledChecks = await Promise.allSettled([checkCounters(), checkFiles()])
+  return settledChecks.flatMap(result =>
     result.status === 'fulfilled' && result.value !== undefined ? [{ name, reason: result.value }] : [],
   )
 }

@@ -34,25 +34,25 @@ export async function discoverComponentsToBackUp(
   leadsByNode: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
   noBootstrapReason?: string,
 ): Promise<OptionalComponentSources> {
-  const rankedMasters = sortLeadersLast([...leadsByNode].map(([name, services]) => ({ name, leads: services })))
-  const standby = rankedMasters[0]?.name ?? ''
-  const leader = rankedMasters.find(master => master.leads.includes('mesos'))?.name ?? standby
+  const rankedMasters = sortLeadersLast([...leadsByNode].map(([name, ledServices]) => ({ name, leads: ledServices })))
+  const standbyMaster = rankedMasters[0]?.name ?? ''
+  const mesosLeader = rankedMasters.find(master => master.leads.includes('mesos'))?.name ?? standbyMaster
   const from: { [W in OptionalComponent]?: NodeName } = {}
   const omissions: ComponentAbsentFromBackup[] = []
-  const markAbsent = (component: string, reason: string) => omissions.push({ what: component, why: reason })
+  const markAbsent = (componentLabel: string, reason: string) => omissions.push({ what: componentLabel, why: reason })
 
   // Each of `iam` and `etcd` is true, or the reason why the cluster lacks it.
   const { metronome, iam, etcd } = parseMasterComponents(
-    await runScriptAsRoot(ctx, leader, detectOptionalMasterComponentsScript),
+    await runScriptAsRoot(ctx, mesosLeader, detectOptionalMasterComponentsScript),
   )
-  if (metronome) from.metronome = await findMetronomeNode(ctx, standby)
+  if (metronome) from.metronome = await findMetronomeNode(ctx, standbyMaster)
   else markAbsent('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
-  if (iam === true) from.iam = standby
+  if (iam === true) from.iam = standbyMaster
   else markAbsent('IAM database', iam)
   // The documentation says to back up etcd on the leading Mesos master.
-  if (etcd === true) from.etcd = leader
+  if (etcd === true) from.etcd = mesosLeader
   else markAbsent('etcd', etcd)
-  if (await hasOverlay(ctx, leader)) from.overlay = leader
+  if (await hasOverlay(ctx, mesosLeader)) from.overlay = mesosLeader
   else
     markAbsent(
       'overlay state',
@@ -63,14 +63,14 @@ export async function discoverComponentsToBackUp(
   if (!bootstrap) markAbsent('bootstrap genconf', noBootstrapHostReason)
   else if (noBootstrapReason !== undefined) markAbsent('bootstrap genconf', noBootstrapReason)
   else {
-    const genconf = parseGenconfInfo(
+    const genconfInfo = parseGenconfInfo(
       await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),
     )
-    if (!genconf.isGenconf) throw missingGenconfError(bootstrap.genconf)
+    if (!genconfInfo.isGenconf) throw missingGenconfError(bootstrap.genconf)
     from.genconf = bootstrapHostName
-    if (!bootstrap.serve && genconf.serveBytes > 0) {
-      const reason = `${formatBytes(genconf.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
-      markAbsent(genconfServeLabel, reason)
+    if (!bootstrap.serve && genconfInfo.serveBytes > 0) {
+      const serveAbsentReason = `${formatBytes(genconfInfo.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
+      markAbsent(genconfServeLabel, serveAbsentReason)
     }
   }
   return { from, absent: omissions }
@@ -83,14 +83,14 @@ async function runScriptAsRoot(
   variables: ScriptVariables = {},
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
-  const result = await host.run(script, {
+  const scriptResult = await host.run(script, {
     purpose: 'listing what it holds',
     runAs: 'root',
     variables,
     timeoutMs: scriptTimeoutMs,
   })
-  if (result.exit === 0) return result.stdout
-  throw refusedError(`Can't find out what ${node} has: ${formatScriptFailureReason(result)}.`)
+  if (scriptResult.exit === 0) return scriptResult.stdout
+  throw refusedError(`Can't find out what ${node} has: ${formatScriptFailureReason(scriptResult)}.`)
 }
 
 /**
@@ -102,9 +102,9 @@ async function findMetronomeNode(ctx: ClusterContext, fallbackNode: NodeName): P
   return leader?.node ?? fallbackNode
 }
 
-async function hasOverlay(ctx: ClusterContext, leader: NodeName): Promise<boolean> {
+async function hasOverlay(ctx: ClusterContext, mesosLeader: NodeName): Promise<boolean> {
   try {
-    const { status } = await createNodeServiceHttpClient(ctx, leader, 'mesos').request({
+    const { status } = await createNodeServiceHttpClient(ctx, mesosLeader, 'mesos').request({
       path: '/overlay-master/state',
       isLarge: true,
     })
@@ -114,8 +114,8 @@ async function hasOverlay(ctx: ClusterContext, leader: NodeName): Promise<boolea
   }
 }
 
-const missingGenconfError = (path: string) =>
+const missingGenconfError = (genconfPath: string) =>
   refusedError(
-    `The cluster file says that genconf is at ${path} of the bootstrap host, and there is no config.yaml in it.`,
+    `The cluster file says that genconf is at ${genconfPath} of the bootstrap host, and there is no config.yaml in it.`,
     'correct bootstrap.genconf in the cluster file, or remove bootstrap from it',
   )

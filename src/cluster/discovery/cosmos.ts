@@ -42,8 +42,8 @@ export type PackageRelease = z.output<typeof releaseSchema>
 
 /** Returns the versions that the service can upgrade to. They may include the installed version and older ones. */
 export async function fetchPackageUpgradeTargets(cosmos: HttpService, appId: string): Promise<readonly string[]> {
-  const schema = z.object({ upgradesTo: z.array(z.string()) })
-  return (await call(cosmos, 'service/describe', JSON.stringify({ appId }), schema)).upgradesTo
+  const responseSchema = z.object({ upgradesTo: z.array(z.string()) })
+  return (await call(cosmos, 'service/describe', JSON.stringify({ appId }), responseSchema)).upgradesTo
 }
 
 /** Returns each version of the package with its release number, which counts up within a repository. */
@@ -51,10 +51,10 @@ export async function fetchPackageVersions(
   cosmos: HttpService,
   packageName: string,
 ): Promise<ReadonlyMap<string, number>> {
-  const request = JSON.stringify({ packageName, includePackageVersions: true })
-  const schema = z.object({ results: z.record(z.string(), z.string()) })
-  const { results } = await call(cosmos, 'package/list-versions', request, schema)
-  return new Map(Object.entries(results).map(([version, number]) => [version, Number(number)]))
+  const requestBody = JSON.stringify({ packageName, includePackageVersions: true })
+  const responseSchema = z.object({ results: z.record(z.string(), z.string()) })
+  const { results } = await call(cosmos, 'package/list-versions', requestBody, responseSchema)
+  return new Map(Object.entries(results).map(([version, releaseNumber]) => [version, Number(releaseNumber)]))
 }
 
 export async function fetchPackageRelease(
@@ -62,21 +62,21 @@ export async function fetchPackageRelease(
   packageName: string,
   packageVersion: string,
 ): Promise<PackageRelease> {
-  const request = JSON.stringify({ packageName, packageVersion })
-  return (await call(cosmos, 'package/describe', request, z.object({ package: releaseSchema }), 3)).package
+  const requestBody = JSON.stringify({ packageName, packageVersion })
+  return (await call(cosmos, 'package/describe', requestBody, z.object({ package: releaseSchema }), 3)).package
 }
 
 /**
- * Returns the Marathon app that Cosmos renders for these options. `options` is a JSON object kept as text, because
+ * Returns the Marathon app that Cosmos renders for these options. `optionsJson` is a JSON object kept as text, because
  * parsing would round 64-bit numbers.
  */
 export async function renderPackageApp(
   cosmos: HttpService,
   appId: string,
   { name: packageName, version: packageVersion }: Pick<PackageRelease, 'name' | 'version'>,
-  options: Secret,
+  optionsJson: Secret,
 ): Promise<AppDefinition> {
-  const request = `{"options":${options.reveal()},${JSON.stringify({ packageName, packageVersion, appId }).slice(1)}`
+  const request = `{"options":${optionsJson.reveal()},${JSON.stringify({ packageName, packageVersion, appId }).slice(1)}`
   return (await call(cosmos, 'package/render', request, z.object({ marathonJson: appDefinitionSchema }))).marathonJson
 }
 
@@ -89,13 +89,13 @@ async function call<T>(
   endpoint: string,
   body: string,
   schema: z.ZodType<T>,
-  format = 1,
+  responseVersion = 1,
 ): Promise<T> {
   const path = `/${endpoint}`
-  const type = `application/vnd.dcos.${endpoint.replace('/', '.')}`
+  const mediaTypePrefix = `application/vnd.dcos.${endpoint.replace('/', '.')}`
   const headers = {
-    'content-type': `${type}-request+json;charset=utf-8;version=v1`,
-    accept: `${type}-response+json;charset=utf-8;version=v${format}`,
+    'content-type': `${mediaTypePrefix}-request+json;charset=utf-8;version=v1`,
+    accept: `${mediaTypePrefix}-response+json;charset=utf-8;version=v${responseVersion}`,
   }
   // Allow a long timeout: Cosmos may download all its repositories first.
   const response = await cosmos.request({ method: 'POST', path, headers, body, isLarge: true })
@@ -119,10 +119,10 @@ const mismatchSchema = z.object({
  */
 const mismatchesSchema = z
   .array(z.looseObject({ level: z.string().optional() }))
-  .transform(entries =>
-    entries.filter(({ level }) => level !== 'warning').map(entry => mismatchSchema.safeParse(entry).data),
+  .transform(rawMismatches =>
+    rawMismatches.filter(({ level }) => level !== 'warning').map(entry => mismatchSchema.safeParse(entry).data),
   )
-  .transform(entries => entries.filter(entry => entry !== undefined))
+  .transform(mismatches => mismatches.filter(mismatch => mismatch !== undefined))
 const repository = z.object({ name: z.string() }).optional()
 const failureSchema = z
   .object({
@@ -148,12 +148,12 @@ function cosmosError({ type, data }: z.output<typeof failureSchema>, fallbackTex
       suggest`add one that does:  dcos package repo add NAME URL`,
     )
   if (!data.errors?.length) return refusedError(`${fallbackText} (${type}).`)
-  const fields = data.errors.map(
+  const mismatchTexts = data.errors.map(
     ({ instance, keyword, missing, unwanted }) =>
       `${instance.pointer || '/'} (${[keyword, ...missing, ...unwanted].join(' ')})`,
   )
   return refusedError(
-    `The options don't fit this version of the package: ${formatShortList(fields)}.`,
+    `The options don't fit this version of the package: ${formatShortList(mismatchTexts)}.`,
     suggest`write all your options into a JSON file, and add:  --options FILE`,
   )
 }

@@ -18,8 +18,8 @@ export async function fetchDcosVersionsOfMasters(
   const versions = new Set<string>()
   const requests = getClusterKindAdapter(ctx)
     .listDcosMasters(ctx)
-    .map(async name => {
-      const host = await ctx.hosts.host(name)
+    .map(async masterName => {
+      const host = await ctx.hosts.host(masterName)
       const { version } = parseNodeStatus(
         (await host.run(nodeStatusScript, { purpose: 'reading its version', runAs: 'login', timeoutMs })).stdout,
       )

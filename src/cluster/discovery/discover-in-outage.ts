@@ -34,7 +34,7 @@ export async function discoverWhenHealthy(
   const outcome = await pollUntil(
     timeoutSeconds,
     () => catchTransientOutage(discoverCluster(ctx)),
-    result => 'value' in result,
+    attemptOutcome => 'value' in attemptOutcome,
     (_, secondsLeft) => onWaiting('all masters to be healthy', secondsLeft),
   )
   if ('value' in outcome) return outcome.value
@@ -71,7 +71,7 @@ export async function catchTransientOutage<T>(
  */
 export async function excludeUnavailableMasters(ctx: ClusterContext, neededServices: 'both' | 'zookeeper' = 'both') {
   const outages = await Promise.all(listMasterNames(ctx).map(async name => findMasterOutage(ctx, name, neededServices)))
-  const unavailable = outages.filter(master => master !== undefined)
+  const unavailable = outages.filter(outage => outage !== undefined)
   const masters = ctx.file.masters.filter(({ name }) => !unavailable.some(outage => outage.name === name))
   return { ctx: { ...ctx, file: { ...ctx.file, masters } }, unavailable }
 }
@@ -84,14 +84,14 @@ async function findMasterOutage(
 ): Promise<UnavailableMaster | undefined> {
   const hostOutage = await describeOutage(fetchNodeStatus(ctx, name, maxNodeStatusAgeForPlanningMs))
   if (hostOutage) return { name, reason: hostOutage, isReached: false, isInQuorum: false }
-  const state = fetchZookeeperState(ctx, name)
-  const [zookeeper, mesos, isCutOff] = await Promise.all([
-    describeOutage(state),
+  const pendingZookeeperState = fetchZookeeperState(ctx, name)
+  const [zookeeperOutage, mesosOutage, isCutOff] = await Promise.all([
+    describeOutage(pendingZookeeperState),
     neededServices === 'both' ? describeOutage(getMasterHealth(ctx, name)) : undefined,
-    state.then(() => false, isConnectionFailure),
+    pendingZookeeperState.then(() => false, isConnectionFailure),
   ])
-  const why = [zookeeper, mesos].filter(reason => reason !== undefined).join('; ')
-  return why === '' ? undefined : { name, reason: why, isReached: !isCutOff, isInQuorum: zookeeper === undefined }
+  const why = [zookeeperOutage, mesosOutage].filter(reason => reason !== undefined).join('; ')
+  return why === '' ? undefined : { name, reason: why, isReached: !isCutOff, isInQuorum: zookeeperOutage === undefined }
 }
 
 async function describeOutage(promise: Promise<unknown>): Promise<string | undefined> {
@@ -112,24 +112,24 @@ export const isLoginRequiredError = (error: unknown): boolean =>
 export async function discoverDespiteMissingLeaders(fullCtx: ClusterContext) {
   const { ctx, unavailable } = await excludeUnavailableMasters(fullCtx, 'zookeeper')
   const behindLogin: ('marathon' | 'metronome')[] = []
-  const isUnavailable = (service: (typeof behindLogin)[number]) => (error: unknown) => {
+  const buildOutageCheck = (service: (typeof behindLogin)[number]) => (error: unknown) => {
     if (isLoginRequiredError(error)) behindLogin.push(service)
     return isLoginRequiredError(error) || isTransientOutage(error)
   }
-  const marathon = await ignoreMissing(findMarathonLeader(ctx), isUnavailable('marathon'))
+  const marathonLeader = await ignoreMissing(findMarathonLeader(ctx), buildOutageCheck('marathon'))
   const masters = await Promise.all(
     listMasterNames(ctx).map(async (name): Promise<MasterFacts> => {
       const [{ version }, { mode }] = await Promise.all([fetchNodeStatus(ctx, name), fetchZookeeperState(ctx, name)])
       const health = await ignoreMissing(getMasterHealth(ctx, name), isTransientOutage)
-      return { name, version, leads: listServicesLedByMaster(mode, health?.standing, marathon?.node === name) }
+      return { name, version, leads: listServicesLedByMaster(mode, health?.standing, marathonLeader?.node === name) }
     }),
   )
   const hasLeader = (service: ServiceWithLeader) => masters.some(master => master.leads.includes(service))
-  const ranks = new Map(masters.map(master => [master.name, master.leads]))
+  const leadsByNode = new Map(masters.map(master => [master.name, master.leads]))
   const { holds, hasMetronome } =
     listMasterNames(ctx).length === 0
       ? noComponents
-      : await discoverAvailableComponents(ctx, ranks, hasLeader('mesos'), isUnavailable('metronome'))
+      : await discoverAvailableComponents(ctx, leadsByNode, hasLeader('mesos'), buildOutageCheck('metronome'))
   const leaderless = [
     ...(['mesos', 'marathon'] as const).filter(service => !hasLeader(service)),
     ...(hasMetronome ? [] : ['metronome' as const]),
@@ -145,25 +145,25 @@ const noComponents = { holds: { from: {}, absent: [] }, hasMetronome: true }
  */
 async function discoverAvailableComponents(
   ctx: ClusterContext,
-  ranks: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
-  mesosLeads: boolean,
-  isUnavailable: (error: unknown) => boolean,
+  leadsByNode: ReadonlyMap<NodeName, readonly ServiceWithLeader[]>,
+  hasMesosLeader: boolean,
+  isOutageError: (error: unknown) => boolean,
 ) {
   const noBootstrapReason =
     ctx.file.bootstrap && (await ctx.hosts.host(bootstrapHostName).then(() => undefined, errorMessage))
-  const { from, absent } = await discoverComponentsToBackUp(ctx, ranks, noBootstrapReason)
+  const { from, absent } = await discoverComponentsToBackUp(ctx, leadsByNode, noBootstrapReason)
   const { overlay, metronome, ...otherSources } = from
-  const leader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isUnavailable))
+  const metronomeLeader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isOutageError))
   const holds: OptionalComponentSources = {
     from: {
       ...otherSources,
-      ...(overlay !== undefined && mesosLeads ? { overlay } : {}),
-      ...(leader && { metronome: leader.node }),
+      ...(overlay !== undefined && hasMesosLeader ? { overlay } : {}),
+      ...(metronomeLeader && { metronome: metronomeLeader.node }),
     },
     absent: [
       ...absent,
-      ...(overlay !== undefined && !mesosLeads ? [{ what: 'overlay state', why: 'no Mesos master leads' }] : []),
+      ...(overlay !== undefined && !hasMesosLeader ? [{ what: 'overlay state', why: 'no Mesos master leads' }] : []),
     ],
   }
-  return { holds, hasMetronome: metronome === undefined || leader !== undefined }
+  return { holds, hasMetronome: metronome === undefined || metronomeLeader !== undefined }
 }

@@ -28,7 +28,7 @@ import { NoLeaderError } from './outage.ts'
  */
 export async function discoverCluster(ctx: ClusterContext): Promise<ClusterFactsWithoutAgents> {
   const leadsByNode = await findLeadersByMaster(ctx)
-  if (![...leadsByNode.values()].some(services => services.includes('mesos'))) {
+  if (![...leadsByNode.values()].some(ledServices => ledServices.includes('mesos'))) {
     throw new NoLeaderError('No Mesos master leads with a recovered registry.', suggest`find out more:  dcosctl check`)
   }
   const [masters, marathon, holds] = await Promise.all([
@@ -69,8 +69,8 @@ export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFact
   const { marathon, info } = await findMarathonLeader(ctx)
   const statuses = await fetchAppStatuses(marathon)
   const packages = statuses.flatMap(({ labels = {} }) => {
-    const { DCOS_PACKAGE_NAME: name, DCOS_PACKAGE_VERSION: version } = labels
-    return name === undefined ? [] : [withoutLineBreaks(`${name} ${version ?? ''}`.trim())]
+    const { DCOS_PACKAGE_NAME: packageName, DCOS_PACKAGE_VERSION: packageVersion } = labels
+    return packageName === undefined ? [] : [withoutLineBreaks(`${packageName} ${packageVersion ?? ''}`.trim())]
   })
   return { frameworkId: info.frameworkId, apps: toAppBaselines(statuses), packages: [...new Set(packages)].toSorted() }
 }

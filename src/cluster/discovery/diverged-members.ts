@@ -14,7 +14,7 @@ export const isKnownDiverged = (ctx: ContextWithCache, name: NodeName): boolean 
 export function rememberDivergedMembers<C extends MemberComparison>(ctx: ContextWithCache, comparison: C): C {
   const divergedNames = getDivergedMembers(ctx)
   const [mainGroup = [], ...otherGroups] = comparison.groups
-  if (comparison.hasMajority) for (const name of mainGroup) divergedNames.delete(name)
-  for (const name of otherGroups.flat()) divergedNames.add(name)
+  if (comparison.hasMajority) for (const agreeingMember of mainGroup) divergedNames.delete(agreeingMember)
+  for (const divergedMember of otherGroups.flat()) divergedNames.add(divergedMember)
   return comparison
 }

@@ -65,30 +65,30 @@ export async function findElectionProblems(
 
 /** Returns notes on what the survey could not find out about these masters and the agents. */
 export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): readonly string[] {
-  const { agents, connections, reports, errors, note: rest } = survey
-  const note = (label: string, nodes: readonly NodeName[]) =>
-    nodes.length > 0 ? [`${label} ${formatShortList([...new Set(nodes)])}`] : []
+  const { agents, connections, reports, errors, note: surveyNote } = survey
+  const formatGapNote = (notePrefix: string, nodes: readonly NodeName[]) =>
+    nodes.length > 0 ? [`${notePrefix} ${formatShortList([...new Set(nodes)])}`] : []
   const untriedLinks = connections.filter(link => reports.get(link.from)?.network.getOutcome(link) === undefined)
   const untriedSources = untriedLinks.map(({ from }) => from).filter(node => reports.has(node))
   const silentNodes = [...scope.masters, ...agents].filter(node => errors.has(node))
   const queriedNodes = scope.masters.filter(node => reports.has(node))
-  const withoutFlags = survey.masters.flatMap(({ name, flagsError }) =>
+  const mastersWithoutFlags = survey.masters.flatMap(({ name, flagsError }) =>
     flagsError && queriedNodes.includes(name) && isRunning(survey, name, 'mesos') ? [name] : [],
   )
   return [
-    ...note('no answer from', silentNodes),
-    ...note('ports not tried from', untriedSources),
+    ...formatGapNote('no answer from', silentNodes),
+    ...formatGapNote('ports not tried from', untriedSources),
     ...scope.services.flatMap(service => {
       const runningNodes = queriedNodes.filter(node => isRunning(survey, node, service))
       const downNodes = queriedNodes.filter(node => !runningNodes.includes(node))
       const uncheckedNodes = runningNodes.filter(node => inspectFolders(survey, node, service).includes('unknown'))
       return [
-        ...note(`${serviceNames[service]} is down on`, downNodes),
-        ...note(`folders of ${serviceNames[service]} not checked on`, uncheckedNodes),
+        ...formatGapNote(`${serviceNames[service]} is down on`, downNodes),
+        ...formatGapNote(`folders of ${serviceNames[service]} not checked on`, uncheckedNodes),
       ]
     }),
-    ...note('flags not read on', withoutFlags),
-    ...(rest === undefined ? [] : [rest]),
+    ...formatGapNote('flags not read on', mastersWithoutFlags),
+    ...(surveyNote === undefined ? [] : [surveyNote]),
   ]
 }
 
@@ -98,16 +98,16 @@ const listRunning = (survey: ElectionSurvey, { masters, services }: ElectionScop
 /** A server looks up a name again only when it reconnects. */
 function findWrongNames(survey: ElectionSurvey, scope: ElectionScope): readonly ElectionProblem[] {
   const running = listRunning(survey, scope, 'zookeeper')
-  const wrongNames = survey.connections.flatMap(connection => {
+  const misresolvedLinks = survey.connections.flatMap(connection => {
     const how =
       [connection.from, connection.to].every(node => running.includes(node)) && describeWrongName(survey, connection)
     return how ? [{ ...connection, how }] : []
   })
-  return groupBy(wrongNames, ({ host, how }) => [host, how]).map(({ first: { host, how }, all }) => {
-    const sources = [...new Set(all.map(({ from }) => from))]
+  return groupBy(misresolvedLinks, ({ host, how }) => [host, how]).map(({ first: { host, how }, all }) => {
+    const sourceNodes = [...new Set(all.map(({ from }) => from))]
     return {
-      message: `on ${formatShortList(sources)}, the name ${host} ${how}`,
-      remedy: suggest`correct it in DNS or /etc/hosts; see what it resolves to:  dcosctl node exec ${sources} -- getent ahosts ${host}`,
+      message: `on ${formatShortList(sourceNodes)}, the name ${host} ${how}`,
+      remedy: suggest`correct it in DNS or /etc/hosts; see what it resolves to:  dcosctl node exec ${sourceNodes} -- getent ahosts ${host}`,
     }
   })
 }
@@ -115,16 +115,16 @@ function findWrongNames(survey: ElectionSurvey, scope: ElectionScope): readonly 
 /** Behind NAT, a name leads to an address that no member has itself. It is right if the source is connected to it. */
 function describeWrongName({ reports }: ElectionSurvey, connection: NeededConnection): string | undefined {
   const { from, to, host, service } = connection
-  const source = reports.get(from)
-  if (!source || service !== 'zookeeper' || isIP(host)) return undefined
-  const addresses = source.lines.values(`address of ${host}`)
-  const [firstAddress] = addresses
+  const sourceReport = reports.get(from)
+  if (!sourceReport || service !== 'zookeeper' || isIP(host)) return undefined
+  const resolvedAddresses = sourceReport.lines.values(`address of ${host}`)
+  const [firstAddress] = resolvedAddresses
   if (firstAddress === undefined)
-    return source.network.getOutcome(connection) === 'unknown name or no route' ? 'does not resolve' : undefined
+    return sourceReport.network.getOutcome(connection) === 'unknown name or no route' ? 'does not resolve' : undefined
   const owners = [...reports].flatMap(([node, { network, lines }]) =>
-    [network.address, ...lines.words('own')].some(ownAddress => addresses.includes(ownAddress)) ? [node] : [],
+    [network.address, ...lines.words('own')].some(ownAddress => resolvedAddresses.includes(ownAddress)) ? [node] : [],
   )
-  const isUnused = addresses.every(address => source.lines.values('unused').includes(address))
+  const isUnused = resolvedAddresses.every(address => sourceReport.lines.values('unused').includes(address))
   if (owners.includes(to) || !(owners.length > 0 || isUnused || /^(127\.|::1$)/.test(firstAddress))) return undefined
   return `resolves to ${firstAddress}, which is not ${to}'s address`
 }
@@ -137,9 +137,9 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
     const { from, to, service, host, port } = connection
     if (!nodes.has(from) || !nodes.has(to) || !services.includes(service === 'agent' ? 'mesos' : service)) return []
     const failure = findConnectionFailure(survey, connection)
-    const isAlias = host !== survey.reports.get(to)?.network.address
-    const what = `port ${port} (${serviceNames[service]}${isAlias && host !== to ? `, as ${host}` : ''})`
-    const isByFlag = isAlias && service === 'mesos'
+    const isHostAlias = host !== survey.reports.get(to)?.network.address
+    const what = `port ${port} (${serviceNames[service]}${isHostAlias && host !== to ? `, as ${host}` : ''})`
+    const isByFlag = isHostAlias && service === 'mesos'
     return failure && !(isByFlag && to === restarting) ? [{ from, to, isByFlag, what, failure }] : []
   })
   const portGroups = groupBy(blockedLinks, ({ to, what, failure }) => [to, what, failure]).map(({ first, all }) => ({
@@ -148,26 +148,26 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
   }))
   return groupBy(portGroups, ({ sources, what, failure }) => [sources, what, failure]).map(({ first, all }) => {
     const { sources, to, isByFlag, what, failure } = first
-    const suspects = sources.length === 1 ? [...sources, to] : [to]
+    const suspectNodes = sources.length === 1 ? [...sources, to] : [to]
     return {
       message: `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(all.map(({ to }) => to))}: ${failure}`,
       remedy: isByFlag
         ? suggestCorrectingFlags(to, 'MESOS_HOSTNAME or MESOS_ADVERTISE_IP')
-        : suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(suspects, shell`iptables-save`)}`,
+        : suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(suspectNodes, shell`iptables-save`)}`,
     }
   })
 }
 
 function findConnectionFailure(survey: ElectionSurvey, connection: NeededConnection): string | undefined {
   const { from, to, service, port } = connection
-  const source = survey.reports.get(from)?.network
-  const destination = survey.reports.get(to)?.network
-  if (!source || !destination || !isRunning(survey, to, service) || describeWrongName(survey, connection))
+  const sourceNetwork = survey.reports.get(from)?.network
+  const destinationNetwork = survey.reports.get(to)?.network
+  if (!sourceNetwork || !destinationNetwork || !isRunning(survey, to, service) || describeWrongName(survey, connection))
     return undefined
   if (service === 'zookeeper' && port !== getServicePort(survey, to, service))
-    return findFailureAtOccasionalPort(source, destination, connection)
-  const outcome = source.getOutcome(connection)
-  return outcome === 'open' ? undefined : outcome
+    return findFailureAtOccasionalPort(sourceNetwork, destinationNetwork, connection)
+  const probeOutcome = sourceNetwork.getOutcome(connection)
+  return probeOutcome === 'open' ? undefined : probeOutcome
 }
 
 /**
@@ -191,14 +191,14 @@ async function findListenerProblems(
       },
     ]
   // A proxy in front of the server, such as Docker's, always has both ports.
-  const [program, server] = [quorumPort, electionPort].map(port => report.lines.value(`program on ${port}`))
+  const [program, electionProgram] = [quorumPort, electionPort].map(port => report.lines.value(`program on ${port}`))
   const isReached = survey.connections.some(
     connection =>
       connection.to === node &&
       connection.port === quorumPort &&
       survey.reports.get(connection.from)?.network.getOutcome(connection) === 'open',
   )
-  if (program === undefined || server !== 'java' || !isReached || (await getMode()) !== 'follower') return []
+  if (program === undefined || electionProgram !== 'java' || !isReached || (await getMode()) !== 'follower') return []
   return [
     {
       message: `ZooKeeper on ${node} needs port ${quorumPort} to lead, but ${program} listens there`,
@@ -208,9 +208,9 @@ async function findListenerProblems(
 }
 
 const inspectFolders = ({ reports }: ElectionSurvey, node: NodeName, service: ElectedService) =>
-  inspectedFolders[service].map(name => {
-    const report = reports.get(node)
-    return report ? findFolderProblem(report.lines, name, inspectedFolders[service]) : 'unknown'
+  inspectedFolders[service].map(folderName => {
+    const nodeReport = reports.get(node)
+    return nodeReport ? findFolderProblem(nodeReport.lines, folderName, inspectedFolders[service]) : 'unknown'
   })
 
 function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nodes: readonly NodeName[]) {
@@ -219,13 +219,13 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
       problem === undefined || problem === 'unknown' ? [] : [{ ...problem, node }],
     ),
   )
-  const listNodes = (subset: typeof problems) => [...new Set(subset.map(({ node }) => node))]
+  const listNodes = (problemSubset: typeof problems) => [...new Set(problemSubset.map(({ node }) => node))]
   return groupBy(problems, ({ message, fix }) => [message, fix]).map(({ first: { message, fix }, all }) => {
     const affectedNodes = listNodes(all)
     return {
       message: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${message}`,
       remedy: fix
-        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(problems.filter(candidate => String(candidate.fix?.[1]) === String(fix[1]))), fix[1])}`
+        ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(problems.filter(otherProblem => String(otherProblem.fix?.[1]) === String(fix[1]))), fix[1])}`
         : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affectedNodes}` : shell`node exec ${affectedNodes} -- df -h`}`,
     }
   })
@@ -234,11 +234,11 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
 /** A standby uses its quorum only once it is elected, and looks up ZooKeeper's servers again for each new session. */
 function findFlagProblems({ masters, reports }: ElectionSurvey, master: ElectionCandidate): readonly ElectionProblem[] {
   const { name, flags } = master
-  const problem = (variable: string, message: string) => ({
+  const buildProblem = (variableName: string, message: string) => ({
     message: `Mesos on ${name} ${message}`,
-    remedy: suggestCorrectingFlags(name, variable),
+    remedy: suggestCorrectingFlags(name, variableName),
   })
-  const quorum = Number(flags.quorum)
+  const configuredQuorum = Number(flags.quorum)
   const expectedQuorum = getQuorumSize(masters.length)
   const servers = listZookeeperServers(master)
   const only = masters.find(({ address }) => servers.length > 0 && servers.every(({ host }) => host === address))
@@ -246,9 +246,9 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
     .filter(each => !isIPv4(each.host) && reports.get(name)?.network.getOutcome(each) === 'unknown name or no route')
     .map(({ host }) => host)
   const problems: ElectionProblem[] = []
-  if (quorum > 0 && quorum !== expectedQuorum)
-    problems.push(problem('MESOS_QUORUM', `has a quorum of ${quorum}, not ${expectedQuorum}`))
-  if (only && only.name !== name) problems.push(problem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`))
+  if (configuredQuorum > 0 && configuredQuorum !== expectedQuorum)
+    problems.push(buildProblem('MESOS_QUORUM', `has a quorum of ${configuredQuorum}, not ${expectedQuorum}`))
+  if (only && only.name !== name) problems.push(buildProblem('MESOS_ZK', `knows only the ZooKeeper of ${only.name}`))
   if (unresolvedHosts.length > 0)
     problems.push({
       message: `Mesos on ${name} can't resolve ${formatShortList(unresolvedHosts)}, where it looks for ZooKeeper`,
@@ -260,7 +260,7 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
 const suggestCorrectingFlags = (node: NodeName, variable: string): Suggestion =>
   suggest`correct ${variable} on ${node}, then restart it:  dcosctl node restart ${node}`
 
-const groupBy = <T>(items: readonly T[], key: (item: T) => unknown) =>
-  [...Map.groupBy(items, item => JSON.stringify(key(item))).values()].flatMap(group =>
+const groupBy = <T>(items: readonly T[], getKey: (item: T) => unknown) =>
+  [...Map.groupBy(items, item => JSON.stringify(getKey(item))).values()].flatMap(group =>
     group[0] === undefined ? [] : [{ first: group[0], all: group }],
   )

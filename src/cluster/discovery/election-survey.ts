@@ -76,7 +76,7 @@ export async function surveyElection(
   const errors = new Map<NodeName, unknown>()
   async function fetchCandidate({ name, address }: Node): Promise<ElectionCandidate> {
     const adapter = getClusterKindAdapter(ctx)
-    const mesos = await (hasMesos
+    const mesosFlagsResult = await (hasMesos
       ? fetchMesosFlags(createNodeServiceHttpClient(ctx, name, 'mesos')).then(
           flags => ({ flags }),
           (flagsError: unknown) => ({ flagsError }),
@@ -87,7 +87,7 @@ export async function surveyElection(
         ))
     const zookeeper = adapter.getZookeeperServer(ctx, name)
     const peers = adapter.listZookeeperPeers(ctx, name)
-    return { name, address, zookeeper, peers, flags: {}, ...mesos }
+    return { name, address, zookeeper, peers, flags: {}, ...mesosFlagsResult }
   }
   const [sample, masters] = await Promise.all([
     hasMesos
@@ -104,8 +104,8 @@ export async function surveyElection(
   const reports = new Map<NodeName, NodeReport>()
   await mapParallel([...masters, ...agents], maxParallelNodes, async ({ name, address }) => {
     if (errors.has(name)) return
-    const master = masters.find(candidate => candidate.name === name)
-    const targets = [
+    const master = masters.find(listedMaster => listedMaster.name === name)
+    const probeTargets = [
       ...connections.filter(({ from }) => from === name),
       ...(master ? listZookeeperServers(master).filter(({ host }) => !isIPv4(host)) : []),
     ]
@@ -115,7 +115,7 @@ export async function surveyElection(
         purpose: 'trying what an election needs',
         runAs: 'root-if-allowed',
         variables,
-        args: [...new Set(targets.map(toProbeArgument))],
+        args: [...new Set(probeTargets.map(toProbeArgument))],
         timeoutMs: 40_000,
       })
       // A server with private mounts has other folders than we see.
@@ -165,11 +165,11 @@ function listMesosConnections(
     sources.flatMap(({ name: from }) => targets.map(target => ({ ...target, from, to, service })))
   // Replicas and agents connect to the advertised address. Clients of the HTTP API are redirected to the host name
   // (apache/mesos master/main.cpp, master/http.cpp).
-  const port = flags.advertise_port ?? String(mesosMasterPort)
+  const advertisedPort = flags.advertise_port ?? String(mesosMasterPort)
   const advertisedIp = flags.advertise_ip ?? address
-  const hostnameTargets = flags.hostname === advertisedIp ? [] : toTarget(flags.hostname, port)
+  const hostnameTargets = flags.hostname === advertisedIp ? [] : toTarget(flags.hostname, advertisedPort)
   return [
-    ...connect([...otherMasters, ...agents], 'mesos', toTarget(advertisedIp, port)),
+    ...connect([...otherMasters, ...agents], 'mesos', toTarget(advertisedIp, advertisedPort)),
     ...connect(otherMasters, 'mesos', hostnameTargets),
     ...connect([...otherMasters, ...agents], 'zookeeper', [{ host: address, port: zookeeper.port, greeting }]),
     ...agents.map(({ name, address: host }) => ({
@@ -185,8 +185,8 @@ function listMesosConnections(
 /** Returns the servers in the master's flag `zk`, without the password that may precede them. */
 export function listZookeeperServers({ flags }: ElectionCandidate): readonly ProbeTarget[] {
   const { servers = [] } = parseZookeeperUrl(flags.zk?.slice(0, 2000) ?? '') ?? {}
-  return servers.flatMap(server => {
-    const [host, port] = server.split(':')
+  return servers.flatMap(hostAndPort => {
+    const [host, port] = hostAndPort.split(':')
     return toTarget(host, port).map(target => ({ ...target, greeting }))
   })
 }

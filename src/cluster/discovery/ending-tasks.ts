@@ -17,21 +17,21 @@ export async function findEndingTasks(
   ctx: Pick<ClusterContext, 'hosts' | 'cache'>,
   node: NodeName,
   tasks: readonly TaskRecord[],
-  reinstalls: boolean,
+  isReinstall: boolean,
 ): Promise<readonly EndingTask[]> {
-  const start = tasks.some(({ framework }) => framework.checkpoints)
-    ? await fetchNextStart(ctx, node, reinstalls)
+  const nextStart = tasks.some(({ framework }) => framework.checkpoints)
+    ? await fetchNextStart(ctx, node, isReinstall)
     : undefined
-  return listEndingTasks(node, tasks, start && (await readRestartFacts(start)))
+  return listEndingTasks(node, tasks, nextStart && (await readRestartFacts(nextStart)))
 }
 
 export const listEndingTasks = (
   node: NodeName,
   tasks: readonly TaskRecord[],
-  facts: AgentRestartFacts | undefined,
+  restartFacts: AgentRestartFacts | undefined,
 ): readonly EndingTask[] =>
   tasks.flatMap(task => {
-    const reason = findWhyRestartEndsTask(task, facts)
+    const reason = findWhyRestartEndsTask(task, restartFacts)
     return reason === undefined ? [] : [{ task, node, reason }]
   })
 
@@ -40,7 +40,7 @@ async function readRestartFacts({ mesos, bootId, reinstalls }: NextStart): Promi
   const { flags, running = flags, unit } = mesos
   const checkpoints = await mesos.readCheckpoints()
   if (!checkpoints.info || checkpoints.damaged.length > 0) return undefined
-  const killsAll = ['control-group', 'mixed'].includes(unit.get('KillMode'))
+  const killsControlGroup = ['control-group', 'mixed'].includes(unit.get('KillMode'))
   return {
     reinstalls,
     // An executor keeps the value that it was started with.
@@ -50,7 +50,7 @@ async function readRestartFacts({ mesos, bootId, reinstalls }: NextStart): Promi
     seemsRebooted: bootId !== '' && (checkpoints.bootId ?? bootId) !== bootId,
     findExecutor({ id, framework }) {
       const executor = checkpoints.findExecutor(framework.id, id)
-      return executor && { ...executor, stopsWithAgent: killsAll && unit.pids.has(executor.pid) }
+      return executor && { ...executor, stopsWithAgent: killsControlGroup && unit.pids.has(executor.pid) }
     },
   }
 }

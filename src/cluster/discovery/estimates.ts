@@ -9,17 +9,17 @@ import { listRollingParts } from '../../plan/estimate.ts'
 import { getRunbookTraits } from '../../plan/runbooks.ts'
 import type { NodeName, PartId, Plan, RollingPart, RollingTimeEstimate } from '../../plan/types.ts'
 
-/** Returns the plan with time estimates. `onlyChecked` lists the nodes whose work is already done. */
+/** Returns the plan with time estimates. `finishedNodes` lists the nodes whose work is already done. */
 export async function addTimeEstimates(
   plan: DcosPlan,
-  onlyChecked: ReadonlySet<NodeName> = new Set(),
-  folder = getRunsFolder(process.env, plan.cluster.name),
+  finishedNodes: ReadonlySet<NodeName> = new Set(),
+  runsFolder = getRunsFolder(process.env, plan.cluster.name),
 ): Promise<DcosPlan> {
-  const timesByPart = await readMeasuredTimes(folder, plan)
+  const timesByPart = await readMeasuredTimes(runsFolder, plan)
   const estimates = listRollingParts(plan).map(
     (rollingPart): RollingTimeEstimate => ({
       of: rollingPart.id,
-      nodes: rollingPart.lanes.filter(({ node }) => !onlyChecked.has(node)).length,
+      nodes: rollingPart.lanes.filter(({ node }) => !finishedNodes.has(node)).length,
       ...(timesByPart.get(rollingPart.id) ?? { each: guessSecondsPerNode(rollingPart, plan) }),
     }),
   )
@@ -31,15 +31,15 @@ export async function addTimeEstimates(
  * faster than an upgrade: it downloads and unpacks nothing.
  */
 function guessSecondsPerNode({ lanes: [firstLane] }: RollingPart, plan: DcosPlan): number {
-  const limits = (firstLane?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
+  const gateLimitsSeconds = (firstLane?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
   const { installsDcosVersion, patchesHosts } = getRunbookTraits(plan)
-  return Math.round(Math.max(0, ...limits) / (patchesHosts ? 1 : installsDcosVersion ? 3 : 8))
+  return Math.round(Math.max(0, ...gateLimitsSeconds) / (patchesHosts ? 1 : installsDcosVersion ? 3 : 8))
 }
 
 /** One maintenance takes seconds for a node and the next half an hour, so only the same steps compare. */
-function describeWork(plan: Pick<Plan, 'stages'>, rolling: PartId): string {
-  const parts = listRollingParts(plan).find(({ id }) => id === rolling)?.lanes[0]?.parts ?? []
-  const actions = parts.flatMap(part => (part.kind === 'step' ? part.action : []))
+function describeWork(plan: Pick<Plan, 'stages'>, rollingPartId: PartId): string {
+  const laneParts = listRollingParts(plan).find(({ id }) => id === rollingPartId)?.lanes[0]?.parts ?? []
+  const actions = laneParts.flatMap(part => (part.kind === 'step' ? part.action : []))
   return JSON.stringify(actions, ['do', 'command', 'onlyIfNeeded'])
 }
 
@@ -49,20 +49,20 @@ type Measured = Pick<RollingTimeEstimate, 'each' | 'run'>
  * Returns the time per node from the newest run of the same kind that finished such a node. Unreadable journals are
  * skipped.
  */
-async function readMeasuredTimes(folder: string, plan: DcosPlan): Promise<ReadonlyMap<PartId, Measured>> {
+async function readMeasuredTimes(runsFolder: string, plan: DcosPlan): Promise<ReadonlyMap<PartId, Measured>> {
   const timesByPart = new Map<PartId, Measured>()
-  const rollings = listRollingParts(plan)
-  for (const run of (await readdir(folder).catch(() => [])).toSorted().toReversed()) {
-    if (timesByPart.size === rollings.length) break
-    const records = await readJournal(join(folder, run)).catch(() => [])
-    const firstEvent = records[0]?.event
+  const rollingParts = listRollingParts(plan)
+  for (const run of (await readdir(runsFolder).catch(() => [])).toSorted().toReversed()) {
+    if (timesByPart.size === rollingParts.length) break
+    const journalRecords = await readJournal(join(runsFolder, run)).catch(() => [])
+    const firstEvent = journalRecords[0]?.event
     if (firstEvent?.event !== 'run-started') continue
     if (firstEvent.plan.runbook !== plan.runbook || firstEvent.plan.cluster.id !== plan.cluster.id) continue
-    const times = createTimeLeftEstimator()
-    for (const { at, event } of records) times.handleEvent({ ...event, at })
-    for (const { id } of rollings) {
+    const estimator = createTimeLeftEstimator()
+    for (const { at, event } of journalRecords) estimator.handleEvent({ ...event, at })
+    for (const { id } of rollingParts) {
       if (getRunbookTraits(plan).patchesHosts && describeWork(firstEvent.plan, id) !== describeWork(plan, id)) continue
-      const each = times.measured(id)
+      const each = estimator.measured(id)
       if (each !== undefined && !timesByPart.has(id)) timesByPart.set(id, { each: Math.max(0, Math.round(each)), run })
     }
   }

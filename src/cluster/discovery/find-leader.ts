@@ -30,27 +30,27 @@ export async function findLeader<T>(
   ctx: ClusterContext,
   { query, isLeader, label, how = '', suggestion }: LeaderQuery<T>,
 ): Promise<T> {
-  const lastLeaders = getLastLeaders(ctx)
-  const names = listMasterNames(ctx)
-  const lastLeader = names.find(name => name === lastLeaders.get(label))
+  const lastLeaderByService = getLastLeaders(ctx)
+  const masterNames = listMasterNames(ctx)
+  const lastLeader = masterNames.find(masterName => masterName === lastLeaderByService.get(label))
   const ofLast = lastLeader === undefined ? undefined : query(lastLeader)
   const early = ofLast && (await Promise.race([ofLast.catch(() => {}), pause(headStartMs, undefined, { ref: false })]))
   if (early && isLeader(early)) return early
 
-  const queries = names.map(name => ({ name, answer: (name === lastLeader && ofLast) || query(name) }))
+  const queries = masterNames.map(name => ({ name, answer: (name === lastLeader && ofLast) || query(name) }))
   const leaderChecks = queries.map(async ({ name, answer }) => {
     const response = await answer
     if (!isLeader(response)) throw new OperationError('it does not lead')
-    lastLeaders.set(label, name)
+    lastLeaderByService.set(label, name)
     return response
   })
   try {
     return await Promise.any(leaderChecks)
   } catch {
-    const results = await Promise.allSettled(queries.map(({ answer }) => answer))
-    const queryErrors = results.flatMap(result => (result.status === 'rejected' ? [result.reason] : []))
+    const settledAnswers = await Promise.allSettled(queries.map(({ answer }) => answer))
+    const queryErrors = settledAnswers.flatMap(result => (result.status === 'rejected' ? [result.reason] : []))
     const leadsText = queryErrors.every(provesServiceDown) ? 'leads' : 'is known to lead'
-    const reasons = [...new Set(queryErrors.map(errorMessage))].map(reason => `; ${reason}`)
-    throw new NoLeaderError(`no ${label} ${leadsText}${how}${reasons.join('')}`, suggestion, queryErrors)
+    const reasonSuffixes = [...new Set(queryErrors.map(errorMessage))].map(reason => `; ${reason}`)
+    throw new NoLeaderError(`no ${label} ${leadsText}${how}${reasonSuffixes.join('')}`, suggestion, queryErrors)
   }
 }

@@ -14,23 +14,23 @@ const headStartMs = 1000
  */
 export async function queryNodesUntilOneAnswers<T>(
   nodes: readonly NodeName[],
-  query: (node: NodeName) => Promise<T>,
+  queryNode: (node: NodeName) => Promise<T>,
 ): Promise<T> {
-  const queries: Promise<T>[] = []
+  const pendingAnswers: Promise<T>[] = []
   for (const node of nodes) {
-    queries.push(query(node))
-    const anyAnswer = Promise.any(queries).then(
+    pendingAnswers.push(queryNode(node))
+    const anyAnswer = Promise.any(pendingAnswers).then(
       answer => ({ answer }),
       () => undefined,
     )
-    const winner = await Promise.race([anyAnswer, pause(headStartMs, undefined, { ref: false })])
-    if (winner) return winner.answer
+    const firstSuccess = await Promise.race([anyAnswer, pause(headStartMs, undefined, { ref: false })])
+    if (firstSuccess) return firstSuccess.answer
   }
   try {
-    return await Promise.any(queries)
+    return await Promise.any(pendingAnswers)
   } catch (error) {
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
-    const reasons = formatNodeProblems(nodes.map((node, index) => ({ node, message: errorMessage(errors[index]) })))
-    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${reasons}`)
+    const reasonsText = formatNodeProblems(nodes.map((node, index) => ({ node, message: errorMessage(errors[index]) })))
+    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${reasonsText}`)
   }
 }

@@ -19,7 +19,7 @@ const getFrameworkConnections = createCachedRequest(fetchFrameworkConnections, 1
 export async function findRegisteredFrameworks(ctx: ClusterContext): Promise<RegisteredFrameworks> {
   const [{ node, info }, frameworks] = await Promise.all([
     findMarathonLeader(ctx),
-    findLeadingMaster(ctx).then(leader => getFrameworkConnections(ctx, leader)),
+    findLeadingMaster(ctx).then(mesosLeader => getFrameworkConnections(ctx, mesosLeader)),
   ])
   const marathon = frameworks.find(({ id }) => id === info.frameworkId)
   return { marathonLeader: node, marathon, otherFrameworks: frameworks.filter(framework => framework !== marathon) }

@@ -15,9 +15,9 @@ import { fetchNodeStatus } from './node.ts'
 export async function refuseWhileRecoveryIsUnfinished(ctx: ClusterContext): Promise<void> {
   const masters = getClusterKindAdapter(ctx).listDcosMasters(ctx)
   // The answer from the login costs nothing. Only a hold is asked again, because it may have ended since.
-  const isHeld = async (name: string) =>
+  const isMasterHeld = async (name: string) =>
     (await fetchNodeStatus(ctx, name, Number.POSITIVE_INFINITY)).isHeld && (await fetchNodeStatus(ctx, name)).isHeld
-  const heldFlags = await Promise.all(masters.map(name => isHeld(name).catch(() => false)))
+  const heldFlags = await Promise.all(masters.map(masterName => isMasterHeld(masterName).catch(() => false)))
   const heldMasters = masters.filter((_, index) => heldFlags[index])
   if (heldMasters.length === 0) return
   throw refusedError(

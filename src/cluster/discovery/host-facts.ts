@@ -14,20 +14,20 @@ const scriptOptions = { purpose: 'inspecting the host', timeoutMs: 57_000 }
  * Collects all facts about a node's host over SSH.
  * @throws the same errors as `runAsRootOnNode`
  */
-export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>, name: NodeName): Promise<HostFacts> {
+export async function fetchHostFacts(ctx: Pick<ClusterContext, 'hosts' | 'file'>, node: NodeName): Promise<HostFacts> {
   const { masters } = ctx.file
   // Measure latency only between masters. An agent's distance from them does not matter.
-  const isMaster = masters.some(master => master.name === name)
-  const peerAddresses = isMaster ? masters.flatMap(master => (master.name === name ? [] : [master.address])) : []
-  return parseHostFacts(await runAsRootOnNode(ctx, name, allHostFactsScript, { ...scriptOptions, args: peerAddresses }))
+  const isMaster = masters.some(master => master.name === node)
+  const peerAddresses = isMaster ? masters.flatMap(master => (master.name === node ? [] : [master.address])) : []
+  return parseHostFacts(await runAsRootOnNode(ctx, node, allHostFactsScript, { ...scriptOptions, args: peerAddresses }))
 }
 
 /**
  * Collects only the host facts that are quick to read: the clock, disks, packages and IAM database.
  * @throws the same errors as `runAsRootOnNode`
  */
-export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, name: NodeName): Promise<HostFacts> =>
-  parseHostFacts(await runAsRootOnNode(ctx, name, hostFactsForUpgradeScript, scriptOptions))
+export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, node: NodeName): Promise<HostFacts> =>
+  parseHostFacts(await runAsRootOnNode(ctx, node, hostFactsForUpgradeScript, scriptOptions))
 
 /**
  * Returns why steps can't run on this node, or undefined if they can.
@@ -35,10 +35,10 @@ export const fetchBasicHostFacts = async (ctx: Pick<ClusterContext, 'hosts'>, na
  */
 export async function findWhyNodeCannotRunSteps(
   { hosts }: Pick<ClusterContext, 'hosts'>,
-  name: NodeName,
+  node: NodeName,
 ): Promise<string | undefined> {
   try {
-    await assertNodeCanRunSteps(await hosts.host(name))
+    await assertNodeCanRunSteps(await hosts.host(node))
     return undefined
   } catch (error) {
     if (error instanceof ScriptFailedError) return formatScriptFailureReason(error)

@@ -19,20 +19,20 @@ import { fetchZookeeperState } from './zookeeper-server.ts'
 export async function findLeadersByMaster(
   ctx: ClusterContext,
 ): Promise<ReadonlyMap<NodeName, readonly ServiceWithLeader[]>> {
-  const names = listMasterNames(ctx)
-  const marathonLeader = tryFetchMarathonLeaderAddress(ctx)
-  const rows = await Promise.all(
-    names.map(async (name): Promise<readonly [NodeName, readonly ServiceWithLeader[]]> => {
-      const [zookeeper, mesos, marathonAt] = await Promise.all([
-        fetchZookeeperState(ctx, name),
-        getMasterHealth(ctx, name),
-        marathonLeader,
+  const masterNames = listMasterNames(ctx)
+  const pendingMarathonAddress = tryFetchMarathonLeaderAddress(ctx)
+  const leadsEntries = await Promise.all(
+    masterNames.map(async (masterName): Promise<readonly [NodeName, readonly ServiceWithLeader[]]> => {
+      const [zookeeperState, mesosHealth, marathonAddress] = await Promise.all([
+        fetchZookeeperState(ctx, masterName),
+        getMasterHealth(ctx, masterName),
+        pendingMarathonAddress,
       ])
-      const marathonIsHere = marathonAt === ctx.nodes.get(name)?.address
-      return [name, listServicesLedByMaster(zookeeper.mode, mesos.standing, marathonIsHere)]
+      const isMarathonLeader = marathonAddress === ctx.nodes.get(masterName)?.address
+      return [masterName, listServicesLedByMaster(zookeeperState.mode, mesosHealth.standing, isMarathonLeader)]
     }),
   )
-  return new Map(rows)
+  return new Map(leadsEntries)
 }
 
 /**
@@ -40,14 +40,14 @@ export async function findLeadersByMaster(
  * as not leading.
  */
 export function listServicesLedByMaster(
-  zookeeper: ZookeeperServerState['mode'] | undefined,
-  mesos: MasterHealth['standing'] | undefined,
-  marathonIsHere: boolean,
+  zookeeperMode: ZookeeperServerState['mode'] | undefined,
+  mesosStanding: MasterHealth['standing'] | undefined,
+  isMarathonLeader: boolean,
 ): readonly ServiceWithLeader[] {
   const ledServices: ServiceWithLeader[] = []
-  if (isLeaderMode(zookeeper)) ledServices.push('zookeeper')
-  if (marathonIsHere) ledServices.push('marathon')
-  if (mesos === 'leading') ledServices.push('mesos')
+  if (isLeaderMode(zookeeperMode)) ledServices.push('zookeeper')
+  if (isMarathonLeader) ledServices.push('marathon')
+  if (mesosStanding === 'leading') ledServices.push('mesos')
   return ledServices
 }
 

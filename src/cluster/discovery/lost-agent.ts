@@ -34,24 +34,24 @@ export async function assessWhetherLostAgentCanReturn(
     return { kind: 'alive', why: `it is registered (${registeredAgent.hostname})` }
   if (gone.some(agent => agent.id === id)) return { kind: 'marked-gone' }
   if (!registeredAgent && !unreachable.some(agent => agent.id === id)) return { kind: 'unknown-to-mesos' }
-  const results = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, candidate =>
-    readAgentIdFromDisk(ctx, candidate),
+  const idReadings = await mapParallel(host ? [host] : await listInactiveHosts(ctx), maxParallelNodes, candidateHost =>
+    readAgentIdFromDisk(ctx, candidateHost),
   )
-  const owner = results.find(disk => 'id' in disk && disk.id === id)
-  if (owner) return { kind: 'alive', why: `${owner.node} still has this id on its disk` }
-  const [disk] = results
-  if (!host || !disk) return { kind: 'unclear', why: 'its host is not known' }
-  if ('why' in disk) return { kind: 'unclear', why: `${host.node} can't be checked: ${disk.why}` }
-  if (disk.id !== '') return { kind: 'replaced' }
+  const matchingReading = idReadings.find(idReading => 'id' in idReading && idReading.id === id)
+  if (matchingReading) return { kind: 'alive', why: `${matchingReading.node} still has this id on its disk` }
+  const [hostReading] = idReadings
+  if (!host || !hostReading) return { kind: 'unclear', why: 'its host is not known' }
+  if ('why' in hostReading) return { kind: 'unclear', why: `${host.node} can't be checked: ${hostReading.why}` }
+  if (hostReading.id !== '') return { kind: 'replaced' }
   return { kind: 'unclear', why: `${host.node} has no agent id on its disk, which may not be mounted` }
 }
 
 /** Agents of the cluster file that are not active in Mesos. */
 async function listInactiveHosts(ctx: ClusterContext): Promise<readonly AgentHost[]> {
   const { agents } = await fetchAgents(ctx)
-  const active = new Set(agents.filter(({ standing }) => standing === 'active').map(({ address }) => address))
+  const activeAddresses = new Set(agents.filter(({ standing }) => standing === 'active').map(({ address }) => address))
   return Object.keys(ctx.file.nodes)
-    .filter(address => !active.has(address))
+    .filter(address => !activeAddresses.has(address))
     .map(address => ({ address, node: getAgentName(ctx, { address, id: address }) }))
 }
 

@@ -23,9 +23,9 @@ const recoveryTimeoutSeconds = 10
 export async function findMastersWithLostReplicatedLogs(ctx: ClusterContext): Promise<readonly NodeName[]> {
   const masters = listMasterNames(ctx)
   const emptyMasters = await Promise.all(
-    masters.map(async name => {
-      const health = await getMasterHealth(ctx, name).catch(() => undefined)
-      return health && !health.recovered && health.uptimeSeconds >= recoveryTimeoutSeconds ? [name] : []
+    masters.map(async masterName => {
+      const health = await getMasterHealth(ctx, masterName).catch(() => undefined)
+      return health && !health.recovered && health.uptimeSeconds >= recoveryTimeoutSeconds ? [masterName] : []
     }),
   )
   const lostMasters = emptyMasters.flat()

@@ -53,21 +53,21 @@ export async function isPortOpenWithoutLogin(
   const address = nodes.get(master)?.address
   if (address === undefined) return false
   const { promise, resolve } = Promise.withResolvers<boolean>()
-  const probe = request({
+  const probeRequest = request({
     host: address,
     port,
     path,
     timeout: openPortTimeoutMs,
     signal: AbortSignal.timeout(openPortTimeoutMs),
   })
-  probe.on('response', ({ statusCode }) => resolve(statusCode === 200))
-  probe.on('timeout', () => resolve(false))
-  probe.on('error', () => resolve(false))
-  probe.end()
-  const operation = { kind: 'http', node: master, purpose: `GET :${port}${path} without SSH` } as const
+  probeRequest.on('response', ({ statusCode }) => resolve(statusCode === 200))
+  probeRequest.on('timeout', () => resolve(false))
+  probeRequest.on('error', () => resolve(false))
+  probeRequest.end()
+  const loggedOperation = { kind: 'http', node: master, purpose: `GET :${port}${path} without SSH` } as const
   return runAndLogOperation(
-    operation,
+    loggedOperation,
     () => promise,
     isOpen => (isOpen ? 'open' : 'closed'),
-  ).finally(() => probe.destroy())
+  ).finally(() => probeRequest.destroy())
 }

@@ -34,25 +34,25 @@ const maxTries = 3
 
 export async function compareMemberTrees(
   ctx: ZookeeperQueryContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
   signal?: AbortSignal,
 ): Promise<TreeComparison> {
   let wasDifferent = false
   for (let attempt = 1; ; attempt++) {
-    const { comparison, isRace, zxid } = await compareOnce(ctx, names, signal)
+    const { comparison, isRace, zxid } = await compareOnce(ctx, memberNames, signal)
     // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
     const mayBeFuzzy: boolean =
-      comparison.groups.length > 1 && !wasDifferent && (await queryServers(ctx, names)).zxid !== zxid
+      comparison.groups.length > 1 && !wasDifferent && (await queryServers(ctx, memberNames)).zxid !== zxid
     if (attempt === maxTries || !(isRace || mayBeFuzzy)) return comparison
     wasDifferent ||= mayBeFuzzy
   }
 }
 
-async function queryServers(ctx: ZookeeperQueryContext, names: readonly NodeName[]) {
+async function queryServers(ctx: ZookeeperQueryContext, memberNames: readonly NodeName[]) {
   const answers = await Promise.all(
-    names.map(name =>
+    memberNames.map(name =>
       fetchZookeeperState(ctx, name).then(
-        state => ({ name, ...state }),
+        serverState => ({ name, ...serverState }),
         (error: unknown) => ({ name, reason: errorMessage(error) }),
       ),
     ),
@@ -64,19 +64,19 @@ async function queryServers(ctx: ZookeeperQueryContext, names: readonly NodeName
 
 async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[], signal: AbortSignal | undefined) {
   const { serving, silent, zxid } = await queryServers(ctx, names)
-  const copies = await Promise.all(
+  const memberCopies = await Promise.all(
     serving.map(async ({ name, version }) => {
       const fetchTree = async (): Promise<LoadTreeResult> => {
-        const tar = await streamZookeeperHotCopy(ctx, name, signal, version?.startsWith('3.4.'))
-        return loadTreeLikeServer(await loadDataFilesInMemory(tar, maxBytes / serving.length), zxid)
+        const tarStream = await streamZookeeperHotCopy(ctx, name, signal, version?.startsWith('3.4.'))
+        return loadTreeLikeServer(await loadDataFilesInMemory(tarStream, maxBytes / serving.length), zxid)
       }
-      const tree = await fetchTree().catch((error: unknown) => ({ why: errorMessage(error), isRace: false }))
-      return { name, version, ...tree }
+      const loadResult = await fetchTree().catch((error: unknown) => ({ why: errorMessage(error), isRace: false }))
+      return { name, version, ...loadResult }
     }),
   )
-  const unreadCopies = copies.flatMap(copy => ('why' in copy ? [copy] : []))
+  const unreadCopies = memberCopies.flatMap(copy => ('why' in copy ? [copy] : []))
   const groups: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
-  for (const copy of copies) {
+  for (const copy of memberCopies) {
     if ('why' in copy) continue
     const { name, state, version } = copy
     const matchingGroup = await findSame(groups, state)
@@ -96,8 +96,8 @@ async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[
   return { comparison, zxid, isRace: unreadCopies.some(({ isRace }) => isRace) }
 }
 
-async function findSame<G extends MembersWithSameTree>(groups: readonly G[], state: DataTree): Promise<G | undefined> {
-  for (const group of groups) if (await isSameTree(group.state, state)) return group
+async function findSame<G extends MembersWithSameTree>(groups: readonly G[], tree: DataTree): Promise<G | undefined> {
+  for (const group of groups) if (await isSameTree(group.state, tree)) return group
   return undefined
 }
 
@@ -112,23 +112,23 @@ async function isSameTree(tree: DataTree, otherTree: DataTree): Promise<boolean>
  * compared.
  */
 async function* listDifferences(tree: DataTree, otherTree: DataTree): AsyncGenerator<ZnodeDifference> {
-  for await (const difference of diffDataTrees(tree, otherTree, key => !/^\/zookeeper(\/|$)/.test(key))) {
+  for await (const difference of diffDataTrees(tree, otherTree, znodePath => !/^\/zookeeper(\/|$)/.test(znodePath))) {
     const { change, before, after } = difference
     if (change !== 'stat' || before?.mzxid !== after?.mzxid) yield difference
   }
 }
 
-async function formatDifferences(oddGroup: MembersWithSameTree, mainGroup: MembersWithSameTree): Promise<string> {
-  const kinds = new Map<string, { count: number; readonly example: string }>()
-  for await (const { change, path } of listDifferences(mainGroup.state, oddGroup.state)) {
-    const kind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
-    const tally = kinds.get(kind) ?? { count: 0, example: path }
+async function formatDifferences(divergedGroup: MembersWithSameTree, mainGroup: MembersWithSameTree): Promise<string> {
+  const tallyByKind = new Map<string, { count: number; readonly example: string }>()
+  for await (const { change, path } of listDifferences(mainGroup.state, divergedGroup.state)) {
+    const differenceKind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
+    const tally = tallyByKind.get(differenceKind) ?? { count: 0, example: path }
     tally.count++
-    kinds.set(kind, tally)
+    tallyByKind.set(differenceKind, tally)
   }
-  const parts = [...kinds].map(
+  const tallyTexts = [...tallyByKind].map(
     ([kind, { count, example }]) => `${formatCount(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`,
   )
-  const verb = oddGroup.members.length === 1 ? 'differs' : 'differ'
-  return `${formatFullList(oddGroup.members)} ${verb} from ${formatFullList(mainGroup.members)}: ${parts.join(', ')}`
+  const verb = divergedGroup.members.length === 1 ? 'differs' : 'differ'
+  return `${formatFullList(divergedGroup.members)} ${verb} from ${formatFullList(mainGroup.members)}: ${tallyTexts.join(', ')}`
 }

@@ -19,8 +19,8 @@ export function getBackupCatalog(
 ): Promise<BackupCatalog> {
   const open = async () => openCatalog(await store(), file.cluster, { ...options, signers: await signing.trusted() })
   if (options || !cache || !isLongerResponseCachingEnabled({ cache })) return open()
-  const listings = getPendingListings({ cache })
-  return getOrCreate(listings, store, () => open().finally(() => listings.delete(store)))
+  const pendingListings = getPendingListings({ cache })
+  return getOrCreate(pendingListings, store, () => open().finally(() => pendingListings.delete(store)))
 }
 
 /**

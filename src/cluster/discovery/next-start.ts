@@ -4,8 +4,8 @@ import type { NodeQueryContext } from '../context/cluster-context.ts'
 import { type NextStart, readNextStart } from '../next-start/next-start.ts'
 import { createNodeCache } from './request-cache.ts'
 
-const cacheFor = (reinstalls: boolean) =>
-  createNodeCache(async ({ hosts }, node) => readNextStart(await hosts.host(node), reinstalls), 1000)
+const cacheFor = (isReinstall: boolean) =>
+  createNodeCache(async ({ hosts }, node) => readNextStart(await hosts.host(node), isReinstall), 1000)
 
 const afterRestart = cacheFor(false)
 const afterReinstall = cacheFor(true)
@@ -13,5 +13,5 @@ const afterReinstall = cacheFor(true)
 export const fetchNextStart = (
   ctx: NodeQueryContext,
   node: NodeName,
-  reinstalls: boolean,
-): Promise<NextStart | undefined> => (reinstalls ? afterReinstall : afterRestart)(ctx, node)
+  isReinstall: boolean,
+): Promise<NextStart | undefined> => (isReinstall ? afterReinstall : afterRestart)(ctx, node)

@@ -39,11 +39,11 @@ export async function findNodeChanges(
   node: NodeName,
   mayBePeer: (peer: NodeName) => boolean = () => true,
 ): Promise<NodeComparison | undefined> {
-  const [currentRecord, records] = await Promise.all([fetchNodeRecord(ctx, node), readNodeRecords(ctx, node)])
-  const [withLatest, withEarlier] = records.map(record => compare(node, currentRecord, record, null))
+  const [currentRecord, storedRecords] = await Promise.all([fetchNodeRecord(ctx, node), readNodeRecords(ctx, node)])
+  const [withLatest, withEarlier] = storedRecords.map(storedRecord => compare(node, currentRecord, storedRecord, null))
   if (hasUnexpectedChange(withLatest)) return withLatest
-  const withPeer = await compareWithHealthyPeer(ctx, node, currentRecord, mayBePeer)
-  return [withPeer, withEarlier].find(hasUnexpectedChange) ?? withLatest ?? withPeer
+  const peerComparison = await compareWithHealthyPeer(ctx, node, currentRecord, mayBePeer)
+  return [peerComparison, withEarlier].find(hasUnexpectedChange) ?? withLatest ?? peerComparison
 }
 
 const maxPeersToQuery = 3
@@ -55,10 +55,10 @@ async function compareWithHealthyPeer(
   mayBePeer: (peer: NodeName) => boolean,
 ): Promise<NodeComparison | undefined> {
   const masters = listMasterNames(ctx)
-  const candidates = masters.includes(node)
+  const candidatePeers = masters.includes(node)
     ? masters
     : (await discoverAgents(ctx).catch(() => [])).flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
-  const peerQueries = candidates
+  const peerQueries = candidatePeers
     .filter(candidate => candidate !== node && mayBePeer(candidate))
     .slice(0, maxPeersToQuery)
     .map(peer => ({ peer, answer: fetchNodeRecord(ctx, peer).catch(() => undefined) }))

@@ -41,8 +41,8 @@ const readKey = async (stateFolder: string): Promise<string | undefined> =>
  * @throws OperationError, and connection errors
  */
 export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Promise<NodeRecord> {
-  const key = (ctx.stateFolder === undefined ? undefined : await readKey(ctx.stateFolder)) ?? temporaryKey
-  const hide = (value: string) => createHmac('sha256', key).update(value).digest('hex').slice(0, 32)
+  const hmacKey = (ctx.stateFolder === undefined ? undefined : await readKey(ctx.stateFolder)) ?? temporaryKey
+  const hashSecret = (value: string) => createHmac('sha256', hmacKey).update(value).digest('hex').slice(0, 32)
   await ctx.hosts.host(node)
   const script = buildNodeFactsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node))
   const output = await runAsRootOnNode(ctx, node, script, {
@@ -52,9 +52,9 @@ export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Prom
     maxBytes,
   })
   const address = ctx.nodes.get(node)?.address ?? node
-  const facts = parseNodeFacts(output, address, hide)
+  const facts = parseNodeFacts(output, address, hashSecret)
   if (!facts) throw new OperationError(`${node} did not report all its settings`)
-  return { at: new Date().toISOString(), address, keyId: hide('key id'), ...facts }
+  return { at: new Date().toISOString(), address, keyId: hashSecret('key id'), ...facts }
 }
 
 const getRecordFile = (stateFolder: string, node: NodeName): string =>
@@ -82,13 +82,13 @@ export async function readNodeRecords(
 export async function recordNodeFacts(ctx: ClusterContext, node: NodeName): Promise<NodeRecord | undefined> {
   const { stateFolder } = ctx
   if (stateFolder !== undefined) await ensureKey(stateFolder).catch(() => {})
-  const timeoutError = () => new OperationError(`${node} did not answer`)
-  const record = await withTimeLimit(timeoutMs, fetchNodeRecord(ctx, node), timeoutError).catch(() => undefined)
+  const buildTimeoutError = () => new OperationError(`${node} did not answer`)
+  const record = await withTimeLimit(timeoutMs, fetchNodeRecord(ctx, node), buildTimeoutError).catch(() => undefined)
   if (record?.isHealthy && stateFolder !== undefined) {
     const digest = ({ facts }: NodeRecord) => hashJson(facts.map(({ name, value }) => `${name}=${value}`).toSorted())
     const earlierRecord = (await readNodeRecords(ctx, node)).find(candidate => digest(candidate) !== digest(record))
-    const text = JSON.stringify(earlierRecord ? [record, earlierRecord] : [record], undefined, 1)
-    await writeFileAtomically(getRecordFile(stateFolder, node), `${text}\n`, 0o600).catch(() => {})
+    const recordsJson = JSON.stringify(earlierRecord ? [record, earlierRecord] : [record], undefined, 1)
+    await writeFileAtomically(getRecordFile(stateFolder, node), `${recordsJson}\n`, 0o600).catch(() => {})
   }
   return record
 }
@@ -97,12 +97,12 @@ export async function recordNodeFacts(ctx: ClusterContext, node: NodeName): Prom
 const keyCreations = new Map<string, Promise<void>>()
 
 function ensureKey(stateFolder: string): Promise<void> {
-  const create = async () => {
+  const createKeyIfMissing = async () => {
     if ((await readKey(stateFolder)) !== undefined) return
     await mkdir(getFolder(stateFolder), { recursive: true, mode: 0o700 })
     await writeFileAtomically(join(getFolder(stateFolder), '.key'), randomBytes(32).toString('hex'), 0o600)
   }
-  const creation = keyCreations.get(stateFolder) ?? create().finally(() => keyCreations.delete(stateFolder))
+  const creation = keyCreations.get(stateFolder) ?? createKeyIfMissing().finally(() => keyCreations.delete(stateFolder))
   keyCreations.set(stateFolder, creation)
   return creation
 }

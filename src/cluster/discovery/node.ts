@@ -26,9 +26,9 @@ export async function runAsRootOnNode(
   options: Omit<RunScriptOptions, 'runAs'> & { readonly runAs?: 'root-if-allowed' },
 ): Promise<string> {
   const host = await hosts.host(node)
-  const result = await host.run(script, { runAs: 'root', ...options })
-  if (result.exit === 0) return result.stdout
-  throw new OperationError(formatScriptFailureReason(result))
+  const scriptResult = await host.run(script, { runAs: 'root', ...options })
+  if (scriptResult.exit === 0) return scriptResult.stdout
+  throw new OperationError(formatScriptFailureReason(scriptResult))
 }
 
 /**
@@ -38,20 +38,20 @@ export async function runAsRootOnNode(
  */
 export async function fetchNodeStatus(
   ctx: Pick<ClusterContext, 'hosts' | 'cache' | 'atLogin'>,
-  name: NodeName,
+  node: NodeName,
   maxAgeMs = isLongerResponseCachingEnabled(ctx) ? maxLoginAnswerAgeMs : 0,
 ): Promise<NodeStatus> {
-  const host = await ctx.hosts.host(name)
-  const loginStatus = ctx.atLogin?.get(name)
-  if (loginStatus && performance.now() - loginStatus.timeMs < maxAgeMs) return loginStatus.status
+  const host = await ctx.hosts.host(node)
+  const statusAtLogin = ctx.atLogin?.get(node)
+  if (statusAtLogin && performance.now() - statusAtLogin.timeMs < maxAgeMs) return statusAtLogin.status
   const ran = await host.run(nodeStatusScript, {
     purpose: 'reading its state',
     runAs: 'root',
     timeoutMs: scriptTimeoutMs,
   })
-  if (ran.exit !== 0) throw refusedError(`Can't find out the state of ${name}: ${formatScriptFailureReason(ran)}.`)
+  if (ran.exit !== 0) throw refusedError(`Can't find out the state of ${node}: ${formatScriptFailureReason(ran)}.`)
   const status = parseNodeStatus(ran.stdout)
-  if (status.hasOpenStep) getNodesWithOpenStep(ctx).add(name)
+  if (status.hasOpenStep) getNodesWithOpenStep(ctx).add(node)
   return status
 }
 
@@ -63,8 +63,8 @@ export const listNodesWithUnfinishedStep = (ctx: NodeQueryContext): readonly Nod
 ]
 
 /** Returns the node's DC/OS version, or undefined if the node can't be queried. */
-export const fetchNodeVersion = (ctx: NodeQueryContext, name: NodeName): Promise<string | undefined> =>
-  fetchNodeStatus(ctx, name).then(
+export const fetchNodeVersion = (ctx: NodeQueryContext, node: NodeName): Promise<string | undefined> =>
+  fetchNodeStatus(ctx, node).then(
     ({ version }) => version,
     () => undefined,
   )

@@ -41,7 +41,7 @@ const transientStatuses = [307, 404, 502, 503]
 export const isTransientOutage = (error: unknown): boolean =>
   (error instanceof AggregateError && error.errors.every(isTransientOutage)) ||
   (error instanceof NoLeaderError && error.unasked.every(isTransientOutage)) ||
-  outageErrorClasses.some(kind => error instanceof kind) ||
+  outageErrorClasses.some(errorClass => error instanceof errorClass) ||
   (error instanceof UnexpectedResponseError && transientStatuses.includes(error.status))
 
 /** Returns true if the service requires a login, or if something else answered in its place. */
@@ -64,4 +64,4 @@ export const isConnectionFailure = (error: unknown): boolean =>
     LoginRefusedError,
     HostKeyChangedError,
     HostKeyUnknownError,
-  ].some(kind => error instanceof kind)
+  ].some(errorClass => error instanceof errorClass)

@@ -31,27 +31,27 @@ const requestTimeoutMs = 10_000
 
 /**
  * Returns the agents that Mesos refuses, each with the reason and a fix. Hosts that can't be asked are left out.
- * @param missingNames the agents that are not active
+ * @param inactiveAgentNames the agents that are not active
  */
 export async function findRefusedAgents(
   ctx: ClusterContext,
-  missingNames: readonly NodeName[],
+  inactiveAgentNames: readonly NodeName[],
 ): Promise<readonly RefusedAgent[]> {
-  const knownAgents = missingNames.flatMap(name => {
+  const agentsWithAddress = inactiveAgentNames.flatMap(name => {
     const address = ctx.nodes.get(name)?.address ?? findAddress(ctx.file, name)
     return address === undefined ? [] : [{ name, address }]
   })
-  if (knownAgents.length === 0) return []
-  ctx.addAgents(knownAgents)
-  const queriedNames = knownAgents.slice(0, maxAgentsToQuery).map(({ name }) => name)
+  if (agentsWithAddress.length === 0) return []
+  ctx.addAgents(agentsWithAddress)
+  const queriedNames = agentsWithAddress.slice(0, maxAgentsToQuery).map(({ name }) => name)
   const { gone } = await fetchRegistry(await getMesosLeaderClient(ctx))
   const diagnoses = await mapParallel(queriedNames, maxParallelNodes, async node => {
-    const diagnosis = runAsRootOnNode(ctx, node, diagnoseRejectedAgentScript, {
+    const pendingDiagnosis = runAsRootOnNode(ctx, node, diagnoseRejectedAgentScript, {
       purpose: 'asking why the agent is refused',
       timeoutMs: requestTimeoutMs,
     }).then(parseRejectedAgentDiagnosis)
     const timeoutError = () => new OperationError(`${node} did not answer`)
-    return { node, disk: await withTimeLimit(requestTimeoutMs, diagnosis, timeoutError).catch(() => undefined) }
+    return { node, disk: await withTimeLimit(requestTimeoutMs, pendingDiagnosis, timeoutError).catch(() => undefined) }
   })
   return diagnoses.flatMap(({ node, disk }): readonly RefusedAgent[] => {
     const goneAgent = gone.find(({ id }) => id === disk?.id)
@@ -68,9 +68,9 @@ export async function findRefusedAgents(
   })
 }
 
-const findAddress = ({ nodes }: ClusterContext['file'], name: NodeName): string | undefined =>
-  isIpv4Address(name) ? name : Object.keys(nodes).find(address => nodes[address]?.name === name)
+const findAddress = ({ nodes }: ClusterContext['file'], nodeName: NodeName): string | undefined =>
+  isIpv4Address(nodeName) ? nodeName : Object.keys(nodes).find(address => nodes[address]?.name === nodeName)
 
 /** Returns the agents that the cluster file names but Mesos does not list. */
-export const listUnregisteredAgents = (ctx: ClusterContext, listed: readonly NodeName[]): readonly NodeName[] =>
-  Object.values(ctx.file.nodes).flatMap(({ name }) => (name === undefined || listed.includes(name) ? [] : [name]))
+export const listUnregisteredAgents = (ctx: ClusterContext, listedAgents: readonly NodeName[]): readonly NodeName[] =>
+  Object.values(ctx.file.nodes).flatMap(({ name }) => (name === undefined || listedAgents.includes(name) ? [] : [name]))

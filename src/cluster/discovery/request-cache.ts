@@ -30,32 +30,32 @@ export const isLongerResponseCachingEnabled = (ctx: ContextWithCache): boolean =
 
 /** Caches the answers of a service on the masters. */
 export const createCachedRequest = <T>(
-  query: (service: HttpService) => Promise<T>,
+  queryService: (httpClient: HttpService) => Promise<T>,
   maxAgeMs: number,
-  which: 'mesos' | 'marathon' = 'mesos',
-) => createNodeCache((ctx, node) => query(createNodeServiceHttpClient(ctx, node, which)), maxAgeMs)
+  serviceName: 'mesos' | 'marathon' = 'mesos',
+) => createNodeCache((ctx, node) => queryService(createNodeServiceHttpClient(ctx, node, serviceName)), maxAgeMs)
 
 /**
- * Wraps `query` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
+ * Wraps `queryNode` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
  */
-export function createNodeCache<T>(query: (ctx: NodeQueryContext, node: NodeName) => Promise<T>, maxAgeMs: number) {
-  const getAnswers = oncePerContext(() => new Map<NodeName, CachedRequest<T>>())
+export function createNodeCache<T>(queryNode: (ctx: NodeQueryContext, node: NodeName) => Promise<T>, maxAgeMs: number) {
+  const getRequestsByNode = oncePerContext(() => new Map<NodeName, CachedRequest<T>>())
   return (ctx: NodeQueryContext, node: NodeName): Promise<T> => {
-    const cache = getAnswers(ctx)
+    const cache = getRequestsByNode(ctx)
     const last = cache.get(node)
-    const now = performance.now()
+    const nowMs = performance.now()
     const { invalidatedAt, reusesLonger } = getCachePolicy(ctx)
-    if (last && last.askedAt > invalidatedAt && getCacheAgeMs(last, now, reusesLonger) < maxAgeMs) return last.answer
+    if (last && last.askedAt > invalidatedAt && getCacheAgeMs(last, nowMs, reusesLonger) < maxAgeMs) return last.answer
     // A rollout asks thousands of nodes, each only for a moment.
-    for (const [otherNode, { answeredAt = now }] of cache) if (now - answeredAt >= maxAgeMs) cache.delete(otherNode)
-    const answer = query(ctx, node)
-    const request: CachedRequest<T> = { askedAt: now, answer }
+    for (const [otherNode, { answeredAt = nowMs }] of cache) if (nowMs - answeredAt >= maxAgeMs) cache.delete(otherNode)
+    const answer = queryNode(ctx, node)
+    const request: CachedRequest<T> = { askedAt: nowMs, answer }
     cache.set(node, request)
-    const end = () => {
+    const markAnswered = () => {
       request.answeredAt = performance.now()
     }
     // Don't cache a failure, so that the next caller asks again.
-    answer.then(end, () => cache.get(node) === request && cache.delete(node))
+    answer.then(markAnswered, () => cache.get(node) === request && cache.delete(node))
     return answer
   }
 }
@@ -65,15 +65,15 @@ export function createNodeCache<T>(query: (ctx: NodeQueryContext, node: NodeName
  * a caller that asks twice gets two samples.
  */
 export function sharePendingRequest<C extends NodeQueryContext, T>(
-  query: (ctx: C, node: NodeName) => Promise<T>,
+  queryNode: (ctx: C, node: NodeName) => Promise<T>,
 ): (ctx: C, node: NodeName) => Promise<T> {
-  const getPending = oncePerContext(() => new Map<NodeName, Promise<T>>())
+  const getPendingByNode = oncePerContext(() => new Map<NodeName, Promise<T>>())
   return (ctx, node) => {
-    if (!isLongerResponseCachingEnabled(ctx)) return query(ctx, node)
-    const pendingByNode = getPending(ctx)
-    return getOrCreate(pendingByNode, node, () => query(ctx, node).finally(() => pendingByNode.delete(node)))
+    if (!isLongerResponseCachingEnabled(ctx)) return queryNode(ctx, node)
+    const pendingByNode = getPendingByNode(ctx)
+    return getOrCreate(pendingByNode, node, () => queryNode(ctx, node).finally(() => pendingByNode.delete(node)))
   }
 }
 
-const getCacheAgeMs = ({ askedAt, answeredAt }: CachedRequest<unknown>, now: number, sinceAnswer: boolean): number =>
-  answeredAt === undefined ? Number.NEGATIVE_INFINITY : now - (sinceAnswer ? answeredAt : askedAt)
+const getCacheAgeMs = ({ askedAt, answeredAt }: CachedRequest<unknown>, nowMs: number, sinceAnswer: boolean): number =>
+  answeredAt === undefined ? Number.NEGATIVE_INFINITY : nowMs - (sinceAnswer ? answeredAt : askedAt)

@@ -26,7 +26,7 @@ export async function findRunningSteps(
   { hosts }: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
 ): Promise<RunningStepSearchResult> {
-  const results = await mapParallel(nodes, maxParallelNodes, async node => {
+  const nodeResults = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
       const step = await findRunningStep(await hosts.host(node))
       return { steps: step ? [{ ...step, node }] : [], unknown: [] }
@@ -34,7 +34,7 @@ export async function findRunningSteps(
       return { steps: [], unknown: [{ node, reason: errorMessage(error) }] }
     }
   })
-  return { steps: results.flatMap(({ steps }) => steps), unknown: results.flatMap(({ unknown }) => unknown) }
+  return { steps: nodeResults.flatMap(({ steps }) => steps), unknown: nodeResults.flatMap(({ unknown }) => unknown) }
 }
 
 /** Returns the members of an ensemble on which a step can run, and be looked for. Both need a shell and sudo. */
@@ -51,20 +51,20 @@ const formatMinutes = (seconds: number): string =>
   seconds < 60 ? 'less than a minute' : seconds < 120 ? '1 min' : formatRoughDuration(seconds)
 
 export function formatRunningStep({ node, run, part, ageSeconds, silentSeconds = 0 }: RunningStepWithNode): string {
-  const age = ageSeconds === undefined ? '' : ` after ${formatMinutes(ageSeconds)}`
-  const silence =
+  const ageSuffix = ageSeconds === undefined ? '' : ` after ${formatMinutes(ageSeconds)}`
+  const silenceSuffix =
     silentSeconds < reportStepSilenceAfterSeconds ? '' : `, and has printed nothing for ${formatMinutes(silentSeconds)}`
-  return `${part} of run ${run} still runs on ${node}${age}${silence}`
+  return `${part} of run ${run} still runs on ${node}${ageSuffix}${silenceSuffix}`
 }
 
 /**
  * Returns a failing verdict if a step is running on one of these nodes, or else undefined.
- * @param ifUnknown the outcome if a node can't be asked; a restore must stay possible while a master is unreachable
+ * @param outcomeIfUnknown the outcome if a node can't be asked; a restore must stay possible while a master is unreachable
  */
 export async function checkNoRunningSteps(
   ctx: Pick<ClusterContext, 'hosts'>,
   nodes: readonly NodeName[],
-  ifUnknown: 'fail' | 'pass',
+  outcomeIfUnknown: 'fail' | 'pass',
 ): Promise<CheckVerdict | undefined> {
   const { steps, unknown } = await findRunningSteps(ctx, nodes)
   const wanted = 'no step that still runs'
@@ -72,10 +72,10 @@ export async function checkNoRunningSteps(
     const saw = formatShortList(steps.map(formatRunningStep), '; ')
     return { well: false, saw, wanted, remedy: runningStepsSuggestion }
   }
-  if (unknown.length === 0 || ifUnknown === 'pass') return undefined
-  const reasons = unknown.map(({ node, reason }) => ({
+  if (unknown.length === 0 || outcomeIfUnknown === 'pass') return undefined
+  const nodeProblems = unknown.map(({ node, reason }) => ({
     node,
     message: `can't tell whether a step runs on ${node}: ${reason}`,
   }))
-  return { well: false, unknown: true, saw: formatNodeProblems(reasons), wanted }
+  return { well: false, unknown: true, saw: formatNodeProblems(nodeProblems), wanted }
 }

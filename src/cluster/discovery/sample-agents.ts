@@ -18,15 +18,15 @@ export async function sampleAgents(ctx: ClusterContext) {
   const allAgents = await discoverAgents(ctx).catch(() => undefined)
   if (!allAgents) return { agents: [], drained: [], rest: 'agents not checked' }
   const drained = allAgents.filter(isAgentDeactivated).slice(0, maxSampledAgents)
-  const candidates = allAgents.filter(agent => !isAgentDeactivated(agent))
-  if (candidates.length <= maxSampledAgents) return { agents: candidates, drained }
-  const kinds = Map.groupBy(
-    candidates.filter(({ standing }) => standing === 'active'),
+  const undrainedAgents = allAgents.filter(agent => !isAgentDeactivated(agent))
+  if (undrainedAgents.length <= maxSampledAgents) return { agents: undrainedAgents, drained }
+  const agentsByVersion = Map.groupBy(
+    undrainedAgents.filter(({ standing }) => standing === 'active'),
     ({ version }) => version,
   )
-  const countPerKind = Math.ceil(maxSampledAgents / Math.max(1, kinds.size))
-  const agents = [...kinds.values()].flatMap(group => group.slice(0, countPerKind))
-  return { agents, drained, rest: `${formatCount(candidates.length - agents.length, 'more agent')} not checked` }
+  const countPerVersion = Math.ceil(maxSampledAgents / Math.max(1, agentsByVersion.size))
+  const agents = [...agentsByVersion.values()].flatMap(sameVersionAgents => sameVersionAgents.slice(0, countPerVersion))
+  return { agents, drained, rest: `${formatCount(undrainedAgents.length - agents.length, 'more agent')} not checked` }
 }
 
 /**

@@ -36,13 +36,13 @@ export interface UnreachableAgent extends UnreachableOrGoneAgent {
  */
 export async function findUnreachableAgents(
   ctx: ClusterContext,
-  identity?: string,
+  ageIdentity?: string,
 ): Promise<readonly UnreachableAgent[]> {
   const { unreachable } = await fetchRegistry(await getMesosLeaderClient(ctx))
   if (unreachable.length === 0) return []
   const [{ agents }, { known, storeError }] = await Promise.all([
     fetchAgents(ctx),
-    lookUpHostsCached(ctx, unreachable, identity),
+    lookUpHostsCached(ctx, unreachable, ageIdentity),
   ])
   return unreachable.map(lostAgent => {
     const address = known.get(lostAgent.id)
@@ -54,7 +54,7 @@ export async function findUnreachableAgents(
     return {
       ...lostAgent,
       host: { node, address },
-      newId: agents.find(candidate => candidate.standing === 'active' && candidate.address === address)?.id,
+      newId: agents.find(agent => agent.standing === 'active' && agent.address === address)?.id,
     }
   })
 }
@@ -83,10 +83,10 @@ const getHostLookups = oncePerContext(() => new Map<string, Promise<HostLookup>>
 function lookUpHostsCached(
   ctx: ClusterContext,
   lostAgents: readonly UnreachableOrGoneAgent[],
-  identity: string | undefined,
+  ageIdentity: string | undefined,
 ): Promise<HostLookup> {
-  const key = [identity, ...lostAgents.map(({ id }) => id)].join()
-  return getOrCreate(getHostLookups(ctx), key, () => lookUpHosts(ctx, lostAgents, identity))
+  const cacheKey = [ageIdentity, ...lostAgents.map(({ id }) => id)].join()
+  return getOrCreate(getHostLookups(ctx), cacheKey, () => lookUpHosts(ctx, lostAgents, ageIdentity))
 }
 
 async function lookUpHosts(
@@ -111,22 +111,22 @@ const storeTimeoutMs = 20_000
 const storeTimeoutError = () => new OperationError(`the backups can't be read within ${storeTimeoutMs / 1000} s`)
 
 /** Returns text like `a2 has the new id …-S7; its old id …-S2 is unreachable since 2026-11-20T02:11Z`. */
-export function describeUnreachableAgent({ id: itsId, since, host, newId }: UnreachableAgent): string {
-  const id = sanitizeName(itsId)
+export function describeUnreachableAgent({ id: rawId, since, host, newId }: UnreachableAgent): string {
+  const sanitizedId = sanitizeName(rawId)
   const sinceText = `unreachable since ${since.slice(0, 16)}Z`
-  if ('unknown' in host) return `${id} on an unknown host is ${sinceText}`
+  if ('unknown' in host) return `${sanitizedId} on an unknown host is ${sinceText}`
   return newId === undefined
-    ? `${host.node} (${id}) is ${sinceText}`
-    : `${host.node} has the new id ${sanitizeName(newId)}; its old id ${id} is ${sinceText}`
+    ? `${host.node} (${sanitizedId}) is ${sinceText}`
+    : `${host.node} has the new id ${sanitizeName(newId)}; its old id ${sanitizedId} is ${sinceText}`
 }
 
 /** Returns a hint to run `agent forget`, or undefined if the agents' hosts are expected to come back. */
 export function suggestForgettingAgent(lostAgents: readonly UnreachableAgent[]): Suggestion | undefined {
   const replacedAgent = lostAgents.find(({ newId }) => newId !== undefined)
-  const stranger = lostAgents.find(({ host }) => 'unknown' in host)
+  const hostless = lostAgents.find(({ host }) => 'unknown' in host)
   if (replacedAgent)
     return suggest`if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${replacedAgent.id}`
-  return stranger && suggest`if that agent is gone for good, remove its id:  dcosctl agent forget ${stranger.id}`
+  return hostless && suggest`if that agent is gone for good, remove its id:  dcosctl agent forget ${hostless.id}`
 }
 
 /** Host addresses by agent id. */
@@ -141,10 +141,10 @@ const plannedAgents = z.object({
 /** Returns agent addresses by id, from the journals of upgrades, restarts and drains that ran on this workstation. */
 async function findAgentHostsInJournals({ file }: ClusterContext): Promise<AddressesById> {
   const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
-  const checks = runs.flatMap(run => ('state' in run ? listChecks(run.state.plan) : []))
-  const knownAgents = checks.flatMap(check => {
-    const plan = plannedAgents.safeParse(check).data
-    return plan ? [...plan.baseline.agents, ...plan.baseline.otherAgents] : []
+  const plannedChecks = runs.flatMap(run => ('state' in run ? listChecks(run.state.plan) : []))
+  const knownAgents = plannedChecks.flatMap(check => {
+    const baselineCheck = plannedAgents.safeParse(check).data
+    return baselineCheck ? [...baselineCheck.baseline.agents, ...baselineCheck.baseline.otherAgents] : []
   })
   return new Map(knownAgents.map(({ id, address }) => [id, address]))
 }
@@ -152,32 +152,32 @@ async function findAgentHostsInJournals({ file }: ClusterContext): Promise<Addre
 /**
  * Returns agent addresses by id, from the newest signed backup before each agent was lost. Unsigned backups could name
  * a wrong host.
- * @param identity decrypts backups; without it encrypted ones are skipped
+ * @param ageIdentity decrypts backups; without it encrypted ones are skipped
  */
 async function findAgentHostsInBackups(
   ctx: ClusterContext,
-  agents: readonly UnreachableOrGoneAgent[],
-  identity: string | undefined,
+  lostAgents: readonly UnreachableOrGoneAgent[],
+  ageIdentity: string | undefined,
 ): Promise<AddressesById> {
-  const hosts = new Map<string, string>()
-  let unknownAgents = agents
-  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
+  const addressesById = new Map<string, string>()
+  let unknownAgents = lostAgents
+  for await (const catalogEntry of (await getBackupCatalog(ctx)).newestFirst()) {
     if (unknownAgents.length === 0) break
-    if (entry.kind !== 'whole' || entry.signed.by !== 'trusted') continue
-    const { manifest } = entry
-    const wantedAgents = unknownAgents.filter(({ since }) => manifest.started < since)
-    if (wantedAgents.length === 0) continue
-    for (const { id, hostname } of await readAgentsInBackup(ctx, manifest, identity)) hosts.set(id, hostname)
-    unknownAgents = unknownAgents.filter(agent => !wantedAgents.includes(agent))
+    if (catalogEntry.kind !== 'whole' || catalogEntry.signed.by !== 'trusted') continue
+    const { manifest } = catalogEntry
+    const agentsLostLater = unknownAgents.filter(({ since }) => manifest.started < since)
+    if (agentsLostLater.length === 0) continue
+    for (const { id, hostname } of await readAgentsInBackup(ctx, manifest, ageIdentity)) addressesById.set(id, hostname)
+    unknownAgents = unknownAgents.filter(agent => !agentsLostLater.includes(agent))
   }
-  return hosts
+  return addressesById
 }
 
-async function readAgentsInBackup(ctx: ClusterContext, manifest: Manifest, identity: string | undefined) {
-  const object = manifest.objects.find(({ content }) => content.kind === 'mesos-registry')
-  if (!object || (object.name.endsWith('.age') && identity === undefined)) return []
+async function readAgentsInBackup(ctx: ClusterContext, manifest: Manifest, ageIdentity: string | undefined) {
+  const registryObject = manifest.objects.find(({ content }) => content.kind === 'mesos-registry')
+  if (!registryObject || (registryObject.name.endsWith('.age') && ageIdentity === undefined)) return []
   const backupRef = { store: await ctx.store(), cluster: ctx.file.cluster.name, backup: manifest.backup }
-  const decrypt = identity === undefined ? undefined : await loadAgeDecrypter(identity)
-  const body = await readStreamToBuffer(readBackupObject(backupRef, object, decrypt), maxResponseBytes)
-  return parseRegistry(JSON.parse(body.toString('utf8'))).agents
+  const decrypt = ageIdentity === undefined ? undefined : await loadAgeDecrypter(ageIdentity)
+  const registryBytes = await readStreamToBuffer(readBackupObject(backupRef, registryObject, decrypt), maxResponseBytes)
+  return parseRegistry(JSON.parse(registryBytes.toString('utf8'))).agents
 }

@@ -32,7 +32,7 @@ export async function updateAgentsNeedingAttention(
   try {
     const oldAgents = await readAgentsNeedingAttention(ctx)
     const removedNames = new Set(remove)
-    const agents = [...new Set([...oldAgents.filter(name => !removedNames.has(name)), ...add])]
+    const agents = [...new Set([...oldAgents.filter(agentName => !removedNames.has(agentName)), ...add])]
     if (agents.join() === oldAgents.join()) return
     await watched.record(process.env, ctx.file.cluster.name, { at: new Date().toISOString(), agents })
   } catch (error) {

@@ -24,12 +24,12 @@ export async function withBatchClient<T>(
   { masters = listMasterNames(ctx), signal, ...overrides }: BatchOptions = {},
 ): Promise<T> {
   const client = await openBatchClient({ ...(await buildZookeeperConnectionOptions(ctx, masters)), ...overrides })
-  const stop = () => client.drop('dcosctl was told to stop')
-  signal?.addEventListener('abort', stop)
+  const dropConnection = () => client.drop('dcosctl was told to stop')
+  signal?.addEventListener('abort', dropConnection)
   try {
     return await work(client)
   } finally {
-    signal?.removeEventListener('abort', stop)
+    signal?.removeEventListener('abort', dropConnection)
     await client.close()
   }
 }

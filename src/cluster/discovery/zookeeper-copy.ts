@@ -14,24 +14,24 @@ const idleTimeoutMs = 60_000
 
 /**
  * Returns the server's data files as a tar stream.
- * @param anyEpoch see hot-copy.sh
+ * @param allowsAnyEpoch see hot-copy.sh
  */
 export async function streamZookeeperHotCopy(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
   signal?: AbortSignal,
-  anyEpoch = false,
+  allowsAnyEpoch = false,
 ): Promise<AsyncIterable<Uint8Array>> {
   const host = await ctx.hosts.host(node)
-  const server = getZookeeperServerSettings(ctx, node)
-  const options = {
+  const serverSettings = getZookeeperServerSettings(ctx, node)
+  const scriptOptions = {
     purpose: "copying ZooKeeper's files",
-    runAs: server,
-    variables: { ...getDataFolderVariables(server), anyEpoch: anyEpoch ? 'yes' : '' },
+    runAs: serverSettings,
+    variables: { ...getDataFolderVariables(serverSettings), anyEpoch: allowsAnyEpoch ? 'yes' : '' },
     idleTimeoutMs,
     ...(signal && { signal }),
   }
-  return host.stream(zookeeperCopyScript, options)
+  return host.stream(zookeeperCopyScript, scriptOptions)
 }
 
 /**
@@ -39,15 +39,15 @@ export async function streamZookeeperHotCopy(
  * @throws OperationError if the archive is larger than `maxBytes`
  */
 export async function loadDataFilesInMemory(
-  tar: AsyncIterable<Uint8Array>,
+  tarStream: AsyncIterable<Uint8Array>,
   maxBytes: number,
 ): Promise<ZookeeperDataFiles> {
-  const pieces: Uint8Array[] = []
-  let bytes = 0
-  for await (const piece of tar) {
-    bytes += piece.length
-    if (bytes > maxBytes) throw new OperationError(`its files have more than ${formatBytes(maxBytes)}`)
-    pieces.push(piece)
+  const chunks: Uint8Array[] = []
+  let totalBytes = 0
+  for await (const chunk of tarStream) {
+    totalBytes += chunk.length
+    if (totalBytes > maxBytes) throw new OperationError(`its files have more than ${formatBytes(maxBytes)}`)
+    chunks.push(chunk)
   }
-  return openZookeeperArchive(() => Readable.from(pieces))
+  return openZookeeperArchive(() => Readable.from(chunks))
 }

@@ -19,11 +19,11 @@ type ProbeResult = ZookeeperServerState | { readonly reason: string; readonly st
  */
 export async function fetchZookeeperMembers(
   ctx: ZookeeperQueryContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
 ): Promise<readonly ZookeeperMemberStatus[]> {
-  const probes = await Promise.all(names.map(async name => ({ name, state: await probeServer(ctx, name) })))
-  const leader = probes.map(({ state }) => state).find(state => 'mode' in state && isLeaderMode(state.mode))
-  const leaderZxid = leader && 'zxid' in leader ? leader.zxid : 0n
+  const probes = await Promise.all(memberNames.map(async name => ({ name, state: await probeServer(ctx, name) })))
+  const leaderState = probes.map(({ state }) => state).find(state => 'mode' in state && isLeaderMode(state.mode))
+  const leaderZxid = leaderState && 'zxid' in leaderState ? leaderState.zxid : 0n
   return Promise.all(
     probes.map(async ({ name, state }): Promise<ZookeeperMemberStatus> => {
       if ('mode' in state && isLeaderMode(state.mode)) return { name, state: 'leads' }
@@ -37,8 +37,8 @@ export async function fetchZookeeperMembers(
   )
 }
 
-const probeServer = (ctx: ZookeeperQueryContext, name: NodeName): Promise<ProbeResult> =>
-  fetchZookeeperState(ctx, name).catch((error: unknown) => ({
+const probeServer = (ctx: ZookeeperQueryContext, node: NodeName): Promise<ProbeResult> =>
+  fetchZookeeperState(ctx, node).catch((error: unknown) => ({
     reason: errorMessage(error),
     state: provesServiceDown(error) ? 'out' : 'unknown',
   }))

@@ -32,7 +32,7 @@ const idleTimeoutMs = 60_000
 export async function readMemberZxidsFromDisk(
   ctx: Pick<ClusterContext, 'hosts' | 'file' | 'setupAtLogin'>,
 ): Promise<readonly MemberZxidOnDisk[]> {
-  const members = await Promise.all(
+  const memberZxids = await Promise.all(
     listMasterNames(ctx).map(async (name): Promise<MemberZxidOnDisk> => {
       try {
         const host = await ctx.hosts.host(name)
@@ -44,17 +44,17 @@ export async function readMemberZxidsFromDisk(
       }
     }),
   )
-  return members.toSorted(compareForElection)
+  return memberZxids.toSorted(compareForElection)
 }
 
 /** Whether ZooKeeper has a quorum. `errors` holds the errors if enough servers to form one can't be asked. */
 export type QuorumStatus = 'serves' | 'none' | { readonly errors: readonly unknown[] }
 
 /** True if the quorum is unknown because of TLS, and at most some outages. Waiting would not help. */
-export const isTlsRefused = (quorum: QuorumStatus): boolean =>
-  typeof quorum === 'object' &&
-  quorum.errors.some(error => error instanceof ZookeeperUnaskableError) &&
-  quorum.errors.every(error => error instanceof ZookeeperUnaskableError || isTransientOutage(error))
+export const isTlsRefused = (quorumStatus: QuorumStatus): boolean =>
+  typeof quorumStatus === 'object' &&
+  quorumStatus.errors.some(error => error instanceof ZookeeperUnaskableError) &&
+  quorumStatus.errors.every(error => error instanceof ZookeeperUnaskableError || isTransientOutage(error))
 
 export const probeQuorum = async (ctx: ZookeeperQueryContext): Promise<QuorumStatus> =>
   (await probeQuorumAndReadOnlyMode(ctx)).quorum
@@ -67,15 +67,15 @@ export async function probeQuorumAndReadOnlyMode(
   ctx: ZookeeperQueryContext,
 ): Promise<{ readonly quorum: QuorumStatus; readonly isReadOnly: boolean }> {
   try {
-    await Promise.any(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
+    await Promise.any(listMasterNames(ctx).map(masterName => fetchZookeeperState(ctx, masterName)))
     return { quorum: 'serves', isReadOnly: false }
   } catch (error) {
-    const reasons: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
-    const maybeUpNodes = listMasterNames(ctx).filter((_, index) => !provesServiceDown(reasons[index]))
-    const errors = reasons.filter(reason => !provesServiceDown(reason))
+    const probeErrors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
+    const maybeUpNodes = listMasterNames(ctx).filter((_, index) => !provesServiceDown(probeErrors[index]))
+    const errors = probeErrors.filter(reason => !provesServiceDown(reason))
     return {
       quorum: containsQuorum(listZookeeperVoters(ctx), maybeUpNodes) ? { errors } : 'none',
-      isReadOnly: reasons.some(reason => reason instanceof ReadOnlyModeError),
+      isReadOnly: probeErrors.some(reason => reason instanceof ReadOnlyModeError),
     }
   }
 }
@@ -94,11 +94,11 @@ async function readMemberFromDisk(
     variables: getDataFolderVariables(server),
     timeoutMs: scriptTimeoutMs,
   })
-  const lines = stdout.split('\n')
-  if (result.exit !== 0 || !lines.includes('end'))
+  const outputLines = stdout.split('\n')
+  if (result.exit !== 0 || !outputLines.includes('end'))
     throw new OperationError(`ZooKeeper's files of ${host.name} can't be read: ${formatScriptFailureReason(result)}`)
-  const getValues = (word: string) =>
-    lines.flatMap(line => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []))
+  const getValues = (linePrefix: string) =>
+    outputLines.flatMap(line => (line.startsWith(`${linePrefix} `) ? [line.slice(linePrefix.length + 1)] : []))
   const { snapshots, logs } = parseDataFileNames([...getValues('snapshot'), ...getValues('log')])
   const newest = snapshots.at(-1)
   if (!newest && logs.length === 0) throw new OperationError(`${host.name} has no ZooKeeper data in ${server.root}`)
@@ -110,17 +110,17 @@ async function readMemberFromDisk(
 /** Returns the last zxid in the logs. The newest log may be empty, and then the one before it is read. */
 async function findLastLoggedZxid(
   host: Host,
-  server: ZookeeperServerSettings,
-  logs: readonly { readonly file: string }[],
+  serverSettings: ZookeeperServerSettings,
+  logFiles: readonly { readonly file: string }[],
 ): Promise<bigint | undefined> {
-  for (const { file } of logs.toReversed()) {
-    const stdout = await host.stream(printLogWithoutPaddingScript, {
+  for (const { file } of logFiles.toReversed()) {
+    const logStream = await host.stream(printLogWithoutPaddingScript, {
       purpose: "reading ZooKeeper's log",
-      runAs: server,
-      variables: { ...getDataFolderVariables(server), logName: file },
+      runAs: serverSettings,
+      variables: { ...getDataFolderVariables(serverSettings), logName: file },
       idleTimeoutMs,
     })
-    const lastZxid = await findLastZxidInLog(stdout)
+    const lastZxid = await findLastZxidInLog(logStream)
     if (lastZxid !== undefined) return lastZxid
   }
   return undefined
@@ -133,12 +133,12 @@ async function findLastLoggedZxid(
 export async function describeWhetherZxidWasCommitted(ctx: ZookeeperQueryContext, zxid: bigint): Promise<string> {
   const voters = listZookeeperVoters(ctx)
   const voterCount = voters.length
-  const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => !isObserver(ctx, name))
-  const holders = members.filter(
+  const voterZxids = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => !isObserver(ctx, name))
+  const membersWithZxid = voterZxids.filter(
     member => hasReadableMemberDisk(member) && member.lastZxid >> 32n === zxid >> 32n && member.lastZxid >= zxid,
   )
-  const holdersText = `in the logs of ${holders.length} of ${voterCount} ${getMasterOrMemberNoun(ctx)}s`
-  const names = holders.map(({ name }) => name)
+  const holdersText = `in the logs of ${membersWithZxid.length} of ${voterCount} ${getMasterOrMemberNoun(ctx)}s`
+  const holderNames = membersWithZxid.map(({ name }) => name)
   const needed = isPlainMajority(voters) ? `and ${getQuorumSize(voterCount)} make a majority` : 'which are no quorum'
-  return containsQuorum(voters, names) ? `yes, ${holdersText}` : `not known: ${holdersText}, ${needed}`
+  return containsQuorum(voters, holderNames) ? `yes, ${holdersText}` : `not known: ${holdersText}, ${needed}`
 }

@@ -58,8 +58,8 @@ export const fetchZookeeperStateEvenIfReadOnly = (
   node: NodeName,
 ): Promise<ZookeeperServerState> =>
   sendSrvr(ctx, node).catch(async (error: unknown) => {
-    const state = error instanceof AwaitingQuorumError && (await findHiddenLeaderState(ctx, node))
-    if (state) return state
+    const hiddenLeaderState = error instanceof AwaitingQuorumError && (await findHiddenLeaderState(ctx, node))
+    if (hiddenLeaderState) return hiddenLeaderState
     throw error
   })
 
@@ -85,7 +85,7 @@ export const fetchZookeeperMntrCounters = (
 async function sendFourLetterWord<T>(
   ctx: Pick<ClusterContext, 'hosts' | 'file'>,
   node: NodeName,
-  query: (socket: Duplex, milliseconds: number) => Promise<T>,
+  query: (socket: Duplex, timeLimitMs: number) => Promise<T>,
 ): Promise<T> {
   const socket = await openZookeeperSocket(ctx, node, timeoutMs).catch((error: unknown) => {
     if (error instanceof OperationError) throw toNodeError(node, error)
@@ -122,8 +122,8 @@ function toNodeError(node: NodeName, error: unknown): NodeError {
 
 /** Returns the oldest version among the servers that answer. Features that it lacks can't be used. */
 export async function findOldestZookeeperVersion(ctx: ClusterContext): Promise<string | undefined> {
-  const results = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
-  const versions = results.flatMap(result => (result.status === 'fulfilled' ? (result.value.version ?? []) : []))
+  const stateResults = await Promise.allSettled(listMasterNames(ctx).map(name => fetchZookeeperState(ctx, name)))
+  const versions = stateResults.flatMap(result => (result.status === 'fulfilled' ? (result.value.version ?? []) : []))
   return versions.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }))[0]
 }
 
@@ -141,24 +141,24 @@ async function findHiddenLeaderState(
   const setup = ctx.setupAtLogin?.get(node)
   const port = setup?.servers.find(({ id }) => id === setup.myid)?.quorumPort
   if (!setup || port === undefined || getZookeeperProperty(setup, 'leaderServes') !== 'no') return undefined
-  const options = {
+  const scriptOptions = {
     purpose: 'checking whether it leads',
     runAs: 'login',
     variables: { port },
     timeoutMs: 10_000,
   } as const
-  if ((await (await ctx.hosts.host(node)).run(listensScript, options)).exit !== 0) return undefined
-  const results = await Promise.allSettled(
+  if ((await (await ctx.hosts.host(node)).run(listensScript, scriptOptions)).exit !== 0) return undefined
+  const peerResults = await Promise.allSettled(
     listMasterNames(ctx).flatMap(peer => (peer === node ? [] : [sendSrvr(ctx, peer)])),
   )
-  const peerStates = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  const peerStates = peerResults.flatMap(peerResult => (peerResult.status === 'fulfilled' ? [peerResult.value] : []))
   const [newest] = peerStates.filter(({ mode }) => mode === 'follower').toSorted((a, b) => Number(b.zxid - a.zxid))
   if (!newest || peerStates.some(({ mode }) => mode === 'leader')) return undefined
   return { mode: 'leader', zxid: newest.zxid, version: undefined, takesNoClients: true }
 }
 
 /** Tells a script where a ZooKeeper server keeps its data. */
-export function getDataFolderVariables(server: ZookeeperServerSettings): ScriptVariables {
-  const { root, dataDir, dataLogDir, logRoot } = server
+export function getDataFolderVariables(serverSettings: ZookeeperServerSettings): ScriptVariables {
+  const { root, dataDir, dataLogDir, logRoot } = serverSettings
   return { root, dataDir, dataLogDir, logRoot }
 }

@@ -28,7 +28,7 @@ import { openZookeeperSocket, ZookeeperHangsUpError } from './zookeeper-socket.t
  */
 export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly NodeName[]): Promise<void> {
   try {
-    await Promise.any(masters.map(async name => getClusterKindAdapter(ctx).logIn(ctx, name)))
+    await Promise.any(masters.map(async masterName => getClusterKindAdapter(ctx).logIn(ctx, masterName)))
   } catch (error) {
     throw error instanceof AggregateError ? error.errors[0] : error
   }
@@ -36,10 +36,10 @@ export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly No
 
 /** To open a session is a write, even for a command that only reads. @throws DcosctlError REFUSED */
 function refuseIfWriteEndsQuorum(ctx: ClusterContext): void {
-  const names = listMasterNames(ctx)
-  const endingMembers = names.filter(name => ctx.setupAtLogin?.get(name)?.endsAtNextWrite)
-  const otherMembers = names.filter(name => !endingMembers.includes(name))
-  if (endingMembers.length === 0 || containsQuorum(listZookeeperVoters(ctx), otherMembers)) return
+  const memberNames = listMasterNames(ctx)
+  const endingMembers = memberNames.filter(memberName => ctx.setupAtLogin?.get(memberName)?.endsAtNextWrite)
+  const survivingMembers = memberNames.filter(memberName => !endingMembers.includes(memberName))
+  if (endingMembers.length === 0 || containsQuorum(listZookeeperVoters(ctx), survivingMembers)) return
   throw refusedError(
     `ZooKeeper on ${endingMembers.join(', ')} can't create its log in version-2, and would end at the next write, even at a new session.`,
     suggest`see how to repair the folders:  dcosctl check members-can-lead`,
@@ -101,12 +101,12 @@ export async function openSessionOrReportTunnelFailure<T>(
     return await openSession(options)
   } catch (error) {
     if (!(error instanceof NoZookeeperServerError)) throw error
-    const outcomes = await Promise.all(listMasterNames(ctx).map(name => probeZookeeperPort(ctx, name)))
-    const failures = outcomes.filter(outcome => outcome !== 'works')
-    const tunnelFailure = failures.find(failure => failure !== 'no-login')
-    const names = listMasterNames(ctx).filter((_, index) => outcomes[index] !== 'works')
-    if (tunnelFailure && containsQuorum(listZookeeperVoters(ctx), names)) throw tunnelFailure.error
-    if (failures.length === outcomes.length) await loginToAnyMaster(ctx, listMasterNames(ctx))
+    const portProbes = await Promise.all(listMasterNames(ctx).map(masterName => probeZookeeperPort(ctx, masterName)))
+    const failedProbes = portProbes.filter(portProbe => portProbe !== 'works')
+    const tunnelFailure = failedProbes.find(failure => failure !== 'no-login')
+    const failedMasters = listMasterNames(ctx).filter((_, index) => portProbes[index] !== 'works')
+    if (tunnelFailure && containsQuorum(listZookeeperVoters(ctx), failedMasters)) throw tunnelFailure.error
+    if (failedProbes.length === portProbes.length) await loginToAnyMaster(ctx, listMasterNames(ctx))
     throw error
   }
 }
@@ -134,19 +134,19 @@ export const openNewSession = (ctx: ClusterContext, extra: Partial<SessionOption
 
 async function probeZookeeperPort(
   ctx: ClusterContext,
-  name: NodeName,
+  node: NodeName,
 ): Promise<'works' | 'no-login' | { readonly error: unknown }> {
   // The session has just tried every master, so don't wait again for a login that has not succeeded.
-  const login = getClusterKindAdapter(ctx)
-    .logIn(ctx, name)
+  const loginSucceeded = getClusterKindAdapter(ctx)
+    .logIn(ctx, node)
     .then(
       () => true,
       () => false,
     )
-  if (!(await Promise.race([login, pause(1000, false, { ref: false })]))) return 'no-login'
+  if (!(await Promise.race([loginSucceeded, pause(1000, false, { ref: false })]))) return 'no-login'
   try {
     // A server without a quorum hangs up on sessions too, but answers this.
-    await sendSrvrCommand(await openZookeeperSocket(ctx, name, portTimeoutMs), hangUpTimeoutMs)
+    await sendSrvrCommand(await openZookeeperSocket(ctx, node, portTimeoutMs), hangUpTimeoutMs)
     return 'works'
   } catch (error) {
     return isConnectionFailure(error) || error instanceof ZookeeperHangsUpError ? { error } : 'works'

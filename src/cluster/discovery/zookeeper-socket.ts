@@ -30,20 +30,20 @@ export class ZookeeperHangsUpError extends NodeError {}
  * @throws PortClosedError, ZookeeperTlsError, ZookeeperHangsUpError, and errors of the connection to the node
  */
 export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, timeoutMs: number): Promise<Duplex> {
-  const clientPort = getClusterKindAdapter(ctx).getClientPort(ctx, node)
-  const { port, hostNames, connect, connectOtherWay } = clientPort
+  const clientEndpoint = getClusterKindAdapter(ctx).getClientPort(ctx, node)
+  const { port, hostNames, connect, connectOtherWay } = clientEndpoint
   const { tls } = ctx.file.zookeeper
-  const hangsUp = () => hangsUpError(node, clientPort)
+  const hangUpError = () => hangsUpError(node, clientEndpoint)
   async function open(dial: typeof connect, limitMs: number): Promise<Duplex> {
     const plainSocket = await dial(limitMs).catch((error: unknown) =>
-      Promise.reject(wasResetAtOnce(error) ? hangsUp() : error),
+      Promise.reject(wasResetAtOnce(error) ? hangUpError() : error),
     )
     try {
       assertPortFitsTlsSetting(ctx, node, port)
       return tls ? await wrapInTls(plainSocket, tls, hostNames, limitMs) : plainSocket
     } catch (error) {
       plainSocket.on('error', () => {}).destroy()
-      throw error instanceof TlsHangUpError ? hangsUp() : error
+      throw error instanceof TlsHangUpError ? hangUpError() : error
     }
   }
   const openDefault = () => open(connect, timeoutMs)
@@ -59,7 +59,7 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
     throw error
   })
   const ssh = getTunnelSshConnection(firstSocket)
-  const socket = withSecondTry(firstSocket, () => (ssh?.dropped ? Promise.reject(ssh.dropped) : reopen()), hangsUp)
+  const socket = withSecondTry(firstSocket, () => (ssh?.dropped ? Promise.reject(ssh.dropped) : reopen()), hangUpError)
   return ssh ? rememberTunnelSshConnection(ssh, socket) : socket
 }
 
@@ -69,12 +69,12 @@ const wasResetAtOnce = (error: unknown): boolean =>
   /(: Broken pipe|: Connection reset by peer|ECONNRESET.*)$/.test(error.message)
 
 function hangsUpError(node: NodeName, { port, connectOtherWay: isOnNode }: ZookeeperClientPort): ZookeeperHangsUpError {
-  const command = shell`ss -tnp dport = :${port}`
-  const causes = `at maxClientCnxns${isOnNode ? '' : ', or if only one side uses TLS'}`
+  const listSocketsCommand = shell`ss -tnp dport = :${port}`
+  const causesText = `at maxClientCnxns${isOnNode ? '' : ', or if only one side uses TLS'}`
   return new ZookeeperHangsUpError(node, {
-    what: `ZooKeeper on ${node} can't be asked: it closes connections without an answer, as it does ${causes}`,
+    what: `ZooKeeper on ${node} can't be asked: it closes connections without an answer, as it does ${causesText}`,
     next: [
-      suggest`see which program holds the connections, and restart that:  ${isOnNode ? shell`dcosctl node exec ${node} --sudo -- ${command}` : command}`,
+      suggest`see which program holds the connections, and restart that:  ${isOnNode ? shell`dcosctl node exec ${node} --sudo -- ${listSocketsCommand}` : listSocketsCommand}`,
     ],
   })
 }
@@ -91,10 +91,10 @@ async function wrapInTls(
 ): Promise<Duplex> {
   plainSocket.on('error', () => {})
   const context = await loadZookeeperTlsContext(tls, process.env)
-  const options = { context, hostNames: tls.serverName === undefined ? hostNames : [tls.serverName], timeoutMs }
-  const socket = await withSshFailureDetection(plainSocket, startTls(plainSocket, options))
-  const ssh = getTunnelSshConnection(plainSocket)
-  return ssh ? rememberTunnelSshConnection(ssh, socket) : socket
+  const tlsOptions = { context, hostNames: tls.serverName === undefined ? hostNames : [tls.serverName], timeoutMs }
+  const tlsSocket = await withSshFailureDetection(plainSocket, startTls(plainSocket, tlsOptions))
+  const sshConnection = getTunnelSshConnection(plainSocket)
+  return sshConnection ? rememberTunnelSshConnection(sshConnection, tlsSocket) : tlsSocket
 }
 
 /** A server just hangs up on the wrong protocol, as if it were down. Its zoo.cfg tells the difference. */

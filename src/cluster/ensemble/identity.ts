@@ -43,9 +43,9 @@ export function describeSettingsDifference(
   if (pendingEdit !== undefined) return pendingEdit
   const listed = members.filter(({ id }) => id !== undefined)
   if (servers.length === listed.length && listKnownServers(setup, members).length === listed.length) return undefined
-  const serverList = servers.map(({ id, host }) => `${id}=${host}`).join(' ') || 'none'
+  const actualServersText = servers.map(({ id, host }) => `${id}=${host}`).join(' ') || 'none'
   const ours = listed.map(({ id, address, knownAs = [] }) => `${id}=${knownAs[0] ?? address}`).join(' ') || 'none'
-  return `its members are ${serverList}, not ${ours}`
+  return `its members are ${actualServersText}, not ${ours}`
 }
 
 export const suggestRenewingMembers = ({ host, address }: EnsembleMember): Suggestion =>
@@ -62,24 +62,24 @@ export async function verifyMemberIdentity(
   members: readonly EnsembleMember[],
   inspectAs: InspectionUser,
 ): Promise<InspectedMemberHost> {
-  const refuse = (message: string, ...suggestions: readonly (Suggestion | false)[]) =>
+  const buildRefusal = (message: string, ...suggestions: readonly (Suggestion | false)[]) =>
     new DcosctlError('REFUSED', { what: message, state: 'Nothing was changed on it.', next: omitFalse(...suggestions) })
-  const compare = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expectedMember))
-  const options: RunScriptOptions = {
+  const renewSuggestion = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expectedMember))
+  const scriptOptions: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
     runAs: inspectAs === 'root' ? { user: expectedMember.runAs } : inspectAs,
     timeoutMs: 30_000,
   }
   const inspection = await inspectMember(host, expectedMember, inspectAs).catch(async (error: unknown) => {
     if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
-    const repairCommand = error.path && (await findPendingLinkCommand(host, error.path, options))
+    const repairCommand = error.path && (await findPendingLinkCommand(host, error.path, scriptOptions))
     if (repairCommand)
-      throw refuse(
+      throw buildRefusal(
         `A switch of versions was cut off on ${expectedMember.name} while it moved files: ${error.message}.`,
         suggest`put the link to them in place, as root on ${expectedMember.name}:  ${repairCommand}`,
         'then repeat this command',
       )
-    throw refuse(
+    throw buildRefusal(
       `The machine that answers as ${expectedMember.name} can't be identified: ${error.message}.`,
       inspectAs === 'login' &&
         'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',
@@ -87,11 +87,11 @@ export async function verifyMemberIdentity(
         ? `if that file has moved, as after an upgrade, correct dynamicConfigFile in ${expectedMember.config} there`
         : expectedMember.id !== undefined &&
             `if ${expectedMember.name} has lost its disk, write ${expectedMember.id} into ${expectedMember.dataDir}/myid there, as ${expectedMember.runAs}`,
-      compare,
+      renewSuggestion,
     )
   })
   const { addresses, process, pendingEdit } = inspection
-  const difference = describeSettingsDifference(inspection, members)
+  const settingsDifference = describeSettingsDifference(inspection, members)
   const isSameEnsemble = async () =>
     pendingEdit !== undefined ||
     (addresses.length > 0 && listKnownServers(inspection, members).length > members.length / 2) ||
@@ -99,16 +99,16 @@ export async function verifyMemberIdentity(
   const activeSetup = pendingEdit ? { ...inspection, clientPort: expectedMember.clientPort } : inspection
   const mismatches = omitFalse(
     ...(await compareWithMember(host, inspectAs, expectedMember, activeSetup)),
-    difference !== undefined && !(await isSameEnsemble()) && difference,
+    settingsDifference !== undefined && !(await isSameEnsemble()) && settingsDifference,
     // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
     addresses.length > 0 &&
       !addresses.includes(expectedMember.address) &&
       `its address is ${addresses.join(' ')}, not ${expectedMember.address}`,
   )
   if (mismatches.length === 0) return inspection
-  throw refuse(
+  throw buildRefusal(
     `The machine that answers as ${expectedMember.name} is not the one in the cluster file: ${mismatches.join('; ')}.`,
-    compare,
+    renewSuggestion,
   )
 }
 

@@ -98,7 +98,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
   readonly process?: ZookeeperProcess
   readonly unit: string | undefined
   /** Makes a path from the settings absolute. */
-  resolvePath(key: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
+  resolvePath(settingName: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
   /** Set if the process is known to run as this member, whatever its settings say now. */
   readonly runsAs?: EnsembleMember | undefined
 }
@@ -117,38 +117,38 @@ async function readInstallation(
     runAs: inspectAs === 'root' ? { user } : inspectAs,
     timeoutMs,
   }
-  const read = async (path: string): Promise<string> => {
+  const readFile = async (filePath: string): Promise<string> => {
     const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', {
       ...options,
-      args: [path],
+      args: [filePath],
     })
     if (exit === 0) return stdout
     throw new UnreadableZookeeperSettingsError(
-      `${path} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`,
-      path,
+      `${filePath} can't be read (${formatOutputTail(stderr).replace(/^.*: /s, '')})`,
+      filePath,
     )
   }
-  const readSettings = async (path: string) =>
-    parseZooCfg((await (runsAs ? read(path).catch(ignoreUnreadable) : read(path))) ?? '')
+  const readSettings = async (configPath: string) =>
+    parseZooCfg((await (runsAs ? readFile(configPath).catch(ignoreUnreadable) : readFile(configPath))) ?? '')
   const settings = await readSettings(config)
-  const getPath = (key: Parameters<typeof resolvePath>[0]) => {
-    const path = settings.get(key)
-    return path ? resolvePath(key, path) : undefined
+  const getPath = (settingName: Parameters<typeof resolvePath>[0]) => {
+    const configuredPath = settings.get(settingName)
+    return configuredPath ? resolvePath(settingName, configuredPath) : undefined
   }
   const { dataDir, dataLogDir } = runsAs ?? { dataDir: getPath('dataDir'), dataLogDir: getPath('dataLogDir') }
   const dynamicConfig = getPath('dynamicConfigFile')
   if (dataDir === undefined) throw new UnreadableZookeeperSettingsError(`${config} names no dataDir`)
-  const folders = [dataDir, dataLogDir ?? dataDir]
-  const paths = [...folders, ...folders.map(folder => `${folder}/version-2`)]
-  const privatePath = await findPrivatePath(host, { process, unit }, paths, options)
+  const dataFolders = [dataDir, dataLogDir ?? dataDir]
+  const dataPaths = [...dataFolders, ...dataFolders.map(folder => `${folder}/version-2`)]
+  const privatePath = await findPrivatePath(host, { process, unit }, dataPaths, options)
   const readMyid = () =>
-    read(`${dataDir}/myid`).catch((error: unknown) => {
+    readFile(`${dataDir}/myid`).catch((error: unknown) => {
       throw privatePath === undefined ? error : new UnreadableZookeeperSettingsError(describePrivatePath(privatePath))
     })
-  const readDynamic = (path: string) =>
-    readSettings(path).catch((error: unknown) => {
+  const readDynamic = (configPath: string) =>
+    readSettings(configPath).catch((error: unknown) => {
       throw error instanceof UnreadableZookeeperSettingsError
-        ? new UnreadableDynamicConfigError(error.message, path)
+        ? new UnreadableDynamicConfigError(error.message, configPath)
         : error
     })
   const listedServers = parseZooCfgServers(dynamicConfig === undefined ? settings : await readDynamic(dynamicConfig))
@@ -157,12 +157,12 @@ async function readInstallation(
     : listedServers.length <= 1 && settings.get('standaloneEnabled') !== 'false'
   const myid = isStandalone ? undefined : Number.parseInt(await readMyid(), 10)
   if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
-  const isLogFolderClosed = async () => {
+  const isLogFolderUnwritable = async () => {
     const args = [`${dataLogDir ?? dataDir}/version-2`]
     return (await host.run('[ -d "$1" ] && [ ! -w "$1" ] && printf closed', { ...options, args })).stdout === 'closed'
   }
   const endsAtNextWrite =
-    process?.hasNoLog === true && inspectAs === 'root' && privatePath === undefined && (await isLogFolderClosed())
+    process?.hasNoLog === true && inspectAs === 'root' && privatePath === undefined && (await isLogFolderUnwritable())
   const ownServer = listedServers.find(({ id }) => isStandalone || id === myid)
   const clientHost = ownServer?.clientHost ?? normalizeHost(settings.get('clientPortAddress') ?? '')
   const secureClientHost = normalizeHost(settings.get('secureClientPortAddress') ?? '')
@@ -180,7 +180,7 @@ async function readInstallation(
     secureClientHost: secureClientHost && !isWildcardAddress(secureClientHost) ? secureClientHost : undefined,
     properties:
       process &&
-      (await readJvmSystemProperties(process, path => read(resolve(process.folder, path))).catch(ignoreUnreadable)),
+      (await readJvmSystemProperties(process, path => readFile(resolve(process.folder, path))).catch(ignoreUnreadable)),
     privatePath,
     endsAtNextWrite,
   }
@@ -200,7 +200,7 @@ export const readSetupOfProcess = (
     ...process,
     process,
     runsAs,
-    resolvePath: (_, path) => resolve(process.folder, path),
+    resolvePath: (_, configuredPath) => resolve(process.folder, configuredPath),
   })
 
 export interface InspectedMemberHost extends ZookeeperSetup {
@@ -224,10 +224,10 @@ export async function inspectMember(
   const { addresses, processes } = await listZookeeperProcesses(host, inspectAs)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
   const knownPaths = { dataDir, dataLogDir, dynamicConfigFile: undefined }
-  const resolvePath: Source['resolvePath'] = (key, path) =>
-    (!path.startsWith('/') && knownPaths[key]) || resolve(config, '..', path)
+  const resolvePath: Source['resolvePath'] = (settingName, configuredPath) =>
+    (!configuredPath.startsWith('/') && knownPaths[settingName]) || resolve(config, '..', configuredPath)
   const mismatches: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
-  for (const process of processes.filter(server => server.user === user)) {
+  for (const process of processes.filter(serverProcess => serverProcess.user === user)) {
     const setup = await readSetupOfProcess(host, inspectAs, process).catch(keepUnreadable)
     if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) mismatches.push({ process, setup })
     else return { ...((await followEdit(host, inspectAs, member, process, setup)) ?? setup), addresses, process }
@@ -268,13 +268,13 @@ export async function compareWithMember(
     runAs: inspectAs === 'root' ? { user } : inspectAs,
     timeoutMs,
   }
-  const isOtherFolder = async (key: 'dataDir' | 'dataLogDir', ours: string) =>
+  const findFolderMismatch = async (key: 'dataDir' | 'dataLogDir', ours: string) =>
     setup[key] !== ours &&
     (await host.run('[ "$1" -ef "$2" ] && printf same', { ...options, args: [setup[key], ours] })).stdout !== 'same' &&
     `its ${key} is ${setup[key]}, not ${ours}`
   return omitFalse(
     setup.myid !== id && `its myid is ${setup.myid ?? 'missing'}, not ${id ?? 'none'}`,
-    (await isOtherFolder('dataDir', dataDir)) || (await isOtherFolder('dataLogDir', dataLogDir)),
+    (await findFolderMismatch('dataDir', dataDir)) || (await findFolderMismatch('dataLogDir', dataLogDir)),
     !hasClientPort(setup, clientPort) && `its clientPort is ${setup.clientPort ?? 'missing'}, not ${clientPort}`,
   )
 }

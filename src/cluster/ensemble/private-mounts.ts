@@ -15,10 +15,10 @@ export async function findPrivatePath(
   host: Host,
   { process, unit }: { readonly process?: ZookeeperProcess | undefined; readonly unit?: string | undefined },
   paths: readonly string[],
-  options: RunScriptOptions,
+  scriptOptions: RunScriptOptions,
 ): Promise<string | undefined> {
   const run = async (script: string, variables: ScriptVariables) =>
-    (await host.run(script, { ...options, variables, args: paths })).stdout
+    (await host.run(script, { ...scriptOptions, variables, args: paths })).stdout
   if (process)
     return process.hasOwnMounts
       ? paths[Number.parseInt(await run(compareWithProcessScript, { pid: process.pid }), 10)]
@@ -27,20 +27,20 @@ export async function findPrivatePath(
 }
 
 /** Returns the position of the first path, or -1. Of the mounts above a path, the deepest decides. */
-export function findPathBelowPrivateMount(output: string): number {
-  const { value, values } = parseKeyValues(output)
+export function findPathBelowPrivateMount(mountsOutput: string): number {
+  const { value, values } = parseKeyValues(mountsOutput)
   const resolveLinks = (path: string) => value(`real ${path}`) ?? path
   const bindMounts = [...values('BindPaths'), ...values('BindReadOnlyPaths')]
-    .flatMap(list => list.split(' ').filter(Boolean))
-    .map(entry => {
-      const [source = '', target = source] = entry.replace(/^-/, '').split(':').map(resolveLinks)
-      return { target, isPrivate: source !== target }
+    .flatMap(bindPathsText => bindPathsText.split(' ').filter(Boolean))
+    .map(bindSpec => {
+      const [sourcePath = '', target = sourcePath] = bindSpec.replace(/^-/, '').split(':').map(resolveLinks)
+      return { target, isPrivate: sourcePath !== target }
     })
-  const temporary = values('PrivateTmp').some(setting => setting !== 'no') ? ['/tmp', '/var/tmp'] : []
-  const deepestFirst = [...bindMounts, ...temporary.map(target => ({ target, isPrivate: true }))].toSorted(
+  const privateTempFolders = values('PrivateTmp').some(privateTmp => privateTmp !== 'no') ? ['/tmp', '/var/tmp'] : []
+  const sortedMounts = [...bindMounts, ...privateTempFolders.map(target => ({ target, isPrivate: true }))].toSorted(
     (a, b) => b.target.length - a.target.length,
   )
   return values('path').findIndex(
-    path => deepestFirst.find(({ target }) => `${path}/`.startsWith(`${target}/`))?.isPrivate,
+    path => sortedMounts.find(({ target }) => `${path}/`.startsWith(`${target}/`))?.isPrivate,
   )
 }

@@ -34,8 +34,8 @@ export interface ZookeeperProcessesOnHost {
 }
 
 export function parseZookeeperProcesses(output: string): ZookeeperProcessesOnHost {
-  const [addresses = '', ...lines] = output.split('\n')
-  return { addresses: addresses.split(' ').filter(Boolean), processes: lines.flatMap(parseProcess) }
+  const [addressLine = '', ...processLines] = output.split('\n')
+  return { addresses: addressLine.split(' ').filter(Boolean), processes: processLines.flatMap(parseProcess) }
 }
 
 /** From 3.10 on, zkServer.sh passes the class path in the environment. */
@@ -52,18 +52,18 @@ const launchers = /^(systemd|init|tini|(ba|da|z|k)?sh|su|sudo|runuser|.*\.sh|)$/
 const sharedUnits = /^(rc-local\.|cloud-|user@|dcosctl-)/
 
 function parseProcess(line: string): readonly ZookeeperProcess[] {
-  const [pid = '', parent, ...fields] = line.split(' ')
+  const [pid = '', parentPid, ...fields] = line.split(' ')
   const [user, commandLine, cwd, starter = '', unit = '', shown = '', variables = '', traits = ''] = fields.map(field =>
     Buffer.from(field, 'base64').toString().trim(),
   )
   if (!/^\d+$/.test(pid) || !user || !commandLine || unit.startsWith('dcosctl-drill-')) return []
   const command = commandLine.replace(/\0$/, '').split('\0')
   const mainPid = /^MainPID=(\d+)/m.exec(shown)?.[1]
-  const isLaunched = parent === '1' || launchers.test(starter)
+  const hasLauncherParent = parentPid === '1' || launchers.test(starter)
   // Match the unit's name too, since systemd knows no main pid for an init script. A transient unit doesn't count: it
   // is gone once stopped.
-  const runsIt = mainPid === pid || (mainPid === parent && isLaunched) || /zookeeper|zk/i.test(unit)
-  const isOwn = runsIt && !sharedUnits.test(unit) && !shown.includes('Transient=yes')
+  const unitRunsServer = mainPid === pid || (mainPid === parentPid && hasLauncherParent) || /zookeeper|zk/i.test(unit)
+  const hasOwnUnit = unitRunsServer && !sharedUnits.test(unit) && !shown.includes('Transient=yes')
   const folder = cwd || '/'
   const { CLASSPATH: classPathVariable, ...environment } = Object.fromEntries(
     variables.split('\0').map(variable => variable.split(/=(.*)/s, 2)),
@@ -80,8 +80,8 @@ function parseProcess(line: string): readonly ZookeeperProcess[] {
       ...(traits.includes('idle') && { hasNoLog: true }),
       folder,
       config: resolve(folder, command.at(-1) ?? ''),
-      unit: isOwn ? unit : undefined,
-      supervisor: isOwn || isLaunched ? undefined : starter,
+      unit: hasOwnUnit ? unit : undefined,
+      supervisor: hasOwnUnit || hasLauncherParent ? undefined : starter,
     },
   ]
 }

@@ -56,10 +56,10 @@ export const describeKnownDataLossBug = (version: string): string | undefined =>
   describeBug(version, listBugs(version)[0])
 
 /** Describes a known data-loss bug that an upgrade would bring, unless its series has no better release. */
-export function describeNewDataLossBug(from: string, to: string): string | undefined {
-  if (lastReleases.includes(to)) return undefined
-  const newBug = listBugs(to).find(bug => !listBugs(from).includes(bug))
-  return describeBug(to, newBug)
+export function describeNewDataLossBug(fromVersion: string, toVersion: string): string | undefined {
+  if (lastReleases.includes(toVersion)) return undefined
+  const newBug = listBugs(toVersion).find(bug => !listBugs(fromVersion).includes(bug))
+  return describeBug(toVersion, newBug)
 }
 
 /** Other releases skip a logged multi with such a create, and say so only at DEBUG (ZOOKEEPER-4026). */

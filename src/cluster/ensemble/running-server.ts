@@ -18,7 +18,7 @@ export async function runsAsBeforeEdit(
   { clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
   diskSetup: { readonly dynamicConfig?: string | undefined; readonly dataDir?: string; readonly dataLogDir?: string },
 ): Promise<boolean> {
-  const doubtfulDirs = [
+  const mismatchedFolders = [
     ...(diskSetup.dataDir === dataDir ? [] : [dataDir]),
     ...(diskSetup.dataLogDir === dataLogDir ? [] : [dataLogDir]),
   ]
@@ -26,7 +26,7 @@ export async function runsAsBeforeEdit(
     purpose: 'looking at what ZooKeeper has open',
     runAs: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
     variables: { pid, clientPort, dataLogDir, config, dynamicConfig: diskSetup.dynamicConfig ?? config },
-    args: doubtfulDirs,
+    args: mismatchedFolders,
     timeoutMs: 30_000,
   })
   return stdout.trim() === 'yes'

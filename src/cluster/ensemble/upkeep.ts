@@ -34,24 +34,24 @@ export async function measureMemberDiskAndClock(
   host: Host,
   { runAs, dataDir, dataLogDir = dataDir }: EnsembleMember,
 ): Promise<MemberDiskAndClock> {
-  const queriedAt = Date.now()
+  const queryStartMs = Date.now()
   const output = await runScriptOrThrow(host, 'looking at its disks', diskAndClockScript, {
     runAs: 'root-if-allowed',
     variables: { user: runAs, dataDir, dataLogDir },
     timeoutMs: 30_000,
   })
-  const time = Number(/^time (\d+)$/m.exec(output)?.[1])
-  const [, snapshots, bytes] = /^snapshots (\d+) (\d+)$/m.exec(output) ?? []
+  const memberTimeMs = Number(/^time (\d+)$/m.exec(output)?.[1])
+  const [, snapshotCount, snapshotBytes] = /^snapshots (\d+) (\d+)$/m.exec(output) ?? []
   return {
-    disks: [...output.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, kib, freeKib, mount = '']) => ({
+    disks: [...output.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, totalKib, freeKib, mount = '']) => ({
       mount,
-      kib: Number(kib),
+      kib: Number(totalKib),
       freeKib: Number(freeKib),
     })),
-    snapshots: Number(snapshots),
-    snapshotBytes: Number(bytes),
+    snapshots: Number(snapshotCount),
+    snapshotBytes: Number(snapshotBytes),
     badFolder: /^bad (.+)$/m.exec(output)?.[1],
     isPurgedByCron: /^cron$/m.test(output),
-    clockSkewMs: { min: time - Date.now(), max: time - queriedAt },
+    clockSkewMs: { min: memberTimeMs - Date.now(), max: memberTimeMs - queryStartMs },
   }
 }

@@ -10,8 +10,8 @@ const getAbsences = oncePerContext(() => new Map<NodeName, number>())
 
 /** Returns the seconds since this process first saw the agent unreachable. */
 function secondsUnavailable(ctx: ClusterContext, node: NodeName): number {
-  const now = performance.now()
-  return (now - getOrCreate(getAbsences(ctx), node, () => now)) / 1000
+  const nowMs = performance.now()
+  return (nowMs - getOrCreate(getAbsences(ctx), node, () => nowMs)) / 1000
 }
 
 export const resetAgentUnreachableTimer = (ctx: ClusterContext, node: NodeName): void =>
@@ -19,8 +19,8 @@ export const resetAgentUnreachableTimer = (ctx: ClusterContext, node: NodeName):
 
 /** Returns the agents that have been unreachable for too long. Until they are back, no other agent may go down. */
 export function listAgentsAbsentTooLong(ctx: ClusterContext): readonly NodeName[] {
-  const limit = durationToSeconds(ctx.file.thresholds.agentAlarmAfter)
-  return [...getAbsences(ctx).keys()].filter(node => secondsUnavailable(ctx, node) >= limit)
+  const limitSeconds = durationToSeconds(ctx.file.thresholds.agentAlarmAfter)
+  return [...getAbsences(ctx).keys()].filter(node => secondsUnavailable(ctx, node) >= limitSeconds)
 }
 
 /**
@@ -28,9 +28,9 @@ export function listAgentsAbsentTooLong(ctx: ClusterContext): readonly NodeName[
  * text on every poll.
  */
 export function describeAgentAbsence(ctx: ClusterContext, node: NodeName): string {
-  const limit = Math.round(durationToSeconds(ctx.file.thresholds.agentUnreachableAfter) / 60)
+  const limitMinutes = Math.round(durationToSeconds(ctx.file.thresholds.agentUnreachableAfter) / 60)
   const awaySeconds = secondsUnavailable(ctx, node)
   return awaySeconds < 60
     ? 'unavailable'
-    : `unavailable for ${Math.floor(awaySeconds / 60)} min; Mesos gives up on it after ${limit} min`
+    : `unavailable for ${Math.floor(awaySeconds / 60)} min; Mesos gives up on it after ${limitMinutes} min`
 }

@@ -30,17 +30,17 @@ export const doesAgentAnswer = (ctx: ClusterContext, node: NodeName): Promise<bo
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id, asksAgent }, ctx) => {
   const wanted = 'active in Mesos with its old id'
   const { agents } = await fetchAgents(ctx)
-  const match = agents.find(agent => getAgentName(ctx, agent) === node)
-  if (!match || match.standing === 'not active') {
+  const listedAgent = agents.find(agent => getAgentName(ctx, agent) === node)
+  if (!listedAgent || listedAgent.standing === 'not active') {
     return {
       well: false,
-      saw: `${node} is ${match ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
+      saw: `${node} is ${listedAgent ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
       wanted,
       remedy: suggestUnitRestart(node, 'agent'),
     }
   }
   // Mesos doesn't say whether a drained agent is running.
-  if ((asksAgent || isAgentDeactivated(match)) && !(await doesAgentAnswer(ctx, node)))
+  if ((asksAgent || isAgentDeactivated(listedAgent)) && !(await doesAgentAnswer(ctx, node)))
     return {
       well: false,
       saw: `Mesos lists ${node}, but its agent does not answer`,
@@ -48,10 +48,10 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
       remedy: suggestUnitRestart(node, 'agent'),
     }
   resetAgentUnreachableTimer(ctx, node)
-  if (match.id === id) return { well: true, saw: `${match.standing}, ${id}`, wanted }
+  if (listedAgent.id === id) return { well: true, saw: `${listedAgent.standing}, ${id}`, wanted }
   return {
     well: false,
-    saw: `${node} is ${match.standing}, but with the new id ${match.id}: its tasks are lost`,
+    saw: `${node} is ${listedAgent.standing}, but with the new id ${listedAgent.id}: its tasks are lost`,
     wanted,
     remedy: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
   }
@@ -60,15 +60,15 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
 /** Passes once Mesos lists a reinstalled agent by the id on its disk, and by no other. */
 export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ node }, ctx) => {
   const wanted = 'registered with the id on its disk'
-  const id = (
+  const idOnDisk = (
     await runAsRootOnNode(ctx, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
   ).trim()
   const nodeAgents = (await fetchAgents(ctx)).agents.filter(agent => getAgentName(ctx, agent) === node)
-  const agentStatus = nodeAgents.find(agent => agent.id === id)?.standing ?? 'not registered'
-  if (agentStatus === 'not registered' || agentStatus === 'not active')
-    return { well: false, saw: `${node} is ${agentStatus}`, wanted, remedy: suggest`find the cause:  dcosctl status` }
-  const oldAgent = nodeAgents.find(agent => agent.id !== id)
-  if (!oldAgent) return { well: true, saw: `${agentStatus}, ${id}`, wanted }
+  const agentStanding = nodeAgents.find(agent => agent.id === idOnDisk)?.standing ?? 'not registered'
+  if (agentStanding === 'not registered' || agentStanding === 'not active')
+    return { well: false, saw: `${node} is ${agentStanding}`, wanted, remedy: suggest`find the cause:  dcosctl status` }
+  const oldAgent = nodeAgents.find(agent => agent.id !== idOnDisk)
+  if (!oldAgent) return { well: true, saw: `${agentStanding}, ${idOnDisk}`, wanted }
   const remedy = 'wait: Mesos gives up on it within ten minutes'
   return { well: false, saw: `${node} is back, but Mesos still waits for its old id ${oldAgent.id}`, wanted, remedy }
 }
@@ -86,15 +86,15 @@ export const agentNotAwaitingReregistrationCheck: GateCheck<'agent-not-awaited'>
 }
 
 export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, id, is: wanted }, ctx) => {
-  const mesos = await getMesosLeaderClient(ctx)
-  const agentStatus = (await fetchRegisteredAgents(mesos)).find(agent => agent.id === id)?.standing
-  if (agentStatus === wanted) return { well: true, saw: agentStatus, wanted }
-  if (agentStatus === 'draining') {
-    const tasks = (await fetchMesosTasks(mesos)).filter(({ agent }) => agent === id)
-    return { well: false, wanted, ...describeRemainingDrain(node, tasks) }
+  const leaderClient = await getMesosLeaderClient(ctx)
+  const agentStanding = (await fetchRegisteredAgents(leaderClient)).find(agent => agent.id === id)?.standing
+  if (agentStanding === wanted) return { well: true, saw: agentStanding, wanted }
+  if (agentStanding === 'draining') {
+    const agentTasks = (await fetchMesosTasks(leaderClient)).filter(({ agent }) => agent === id)
+    return { well: false, wanted, ...describeRemainingDrain(node, agentTasks) }
   }
-  const saw = `${node} is ${agentStatus ?? 'not registered'}`
-  const isDown = agentStatus === undefined || agentStatus === 'not active'
+  const saw = `${node} is ${agentStanding ?? 'not registered'}`
+  const isDown = agentStanding === undefined || agentStanding === 'not active'
   const abandonHint = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
   return { well: false, saw, wanted, remedy: isDown ? suggestUnitRestart(node, 'agent') : abandonHint }
 }
@@ -107,12 +107,12 @@ function describeRemainingDrain(
   node: NodeName,
   tasks: readonly MesosTask[],
 ): { readonly saw: string; readonly remedy: Suggestion } {
-  const names = (taskList: readonly MesosTask[]) =>
+  const formatTaskOwners = (taskList: readonly MesosTask[]) =>
     formatShortList([...new Set(taskList.map(({ id, framework }) => parseMarathonTaskId(id)?.app ?? framework.name))])
   const runningTasks = tasks.filter(({ hasEnded }) => !hasEnded)
   if (runningTasks.length > 0)
     return {
-      saw: `${formatCount(runningTasks.length, 'task')} still running on ${node}: ${names(runningTasks)}`,
+      saw: `${formatCount(runningTasks.length, 'task')} still running on ${node}: ${formatTaskOwners(runningTasks)}`,
       remedy: suggest`see why they don't end:  ${buildNodeLogsCommand('agent', node)} --since 30m`,
     }
   const orphanedTasks = tasks.filter(({ framework }) => !framework.connected)

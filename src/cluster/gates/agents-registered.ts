@@ -31,49 +31,49 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   _again,
   runInfo,
 ) => {
-  const isExcused = (name: NodeName | undefined) =>
-    name !== undefined && (runInfo?.dropped.has(name) || runInfo?.held.has(name))
+  const isAgentExcused = (agentName: NodeName | undefined) =>
+    agentName !== undefined && (runInfo?.dropped.has(agentName) || runInfo?.held.has(agentName))
   const { agents, unreachable } = await fetchAgents(ctx)
-  const unseenAgents = unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const unreachableAgents = unreachable > 0 ? await findUnreachableAgents(ctx) : []
   // A drained agent may have been switched off on purpose, and Mesos then lists it as unreachable.
-  const disabledAgents = unseenAgents.filter(({ deactivated }) => deactivated)
-  const lost = unseenAgents.filter(agent => !agent.deactivated && !isExcused(getNodeName(agent)))
-  const named = [
+  const drainedAgents = unreachableAgents.filter(({ deactivated }) => deactivated)
+  const lost = unreachableAgents.filter(agent => !agent.deactivated && !isAgentExcused(getNodeName(agent)))
+  const agentStandings = [
     ...agents.map(agent => ({ name: getAgentName(ctx, agent), standing: agent.standing })),
-    ...disabledAgents.map(agent => ({ name: getNodeName(agent) ?? agent.id, standing: 'deactivated' as const })),
+    ...drainedAgents.map(agent => ({ name: getNodeName(agent) ?? agent.id, standing: 'deactivated' as const })),
   ]
-  const active = new Set(named.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
-  const deactivatedNames = new Set(named.filter(isAgentDeactivated).map(({ name }) => name))
+  const active = new Set(agentStandings.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
+  const deactivatedNames = new Set(agentStandings.filter(isAgentDeactivated).map(({ name }) => name))
   const allNames: readonly NodeName[] =
     wantedAgents === 'all-known'
-      ? [...new Set([...listConfiguredAgents(ctx), ...named.map(({ name }) => name)])]
+      ? [...new Set([...listConfiguredAgents(ctx), ...agentStandings.map(({ name }) => name)])]
       : wantedAgents
-  const expectedNames = allNames.filter(name => !deactivatedNames.has(name) && !isExcused(name))
-  const machines = expectedNames.every(name => active.has(name)) ? [] : await findAgentsInMaintenance(ctx)
+  const expectedNames = allNames.filter(agentName => !deactivatedNames.has(agentName) && !isAgentExcused(agentName))
+  const machines = expectedNames.every(agentName => active.has(agentName)) ? [] : await findAgentsInMaintenance(ctx)
   const maintenanceNames = expectedNames.filter(name => !active.has(name) && machines.some(({ node }) => node === name))
-  const names = expectedNames.filter(name => !maintenanceNames.includes(name))
-  const missingNames = names.filter(name => !active.has(name))
-  const wanted = `${names.length} active`
-  const noHost = unreachable - unseenAgents.length
-  const isNoneLost = lost.length === 0 && noHost <= 0
+  const requiredNames = expectedNames.filter(agentName => !maintenanceNames.includes(agentName))
+  const missingNames = requiredNames.filter(agentName => !active.has(agentName))
+  const wanted = `${requiredNames.length} active`
+  const unidentifiedCount = unreachable - unreachableAgents.length
+  const isNoneLost = lost.length === 0 && unidentifiedCount <= 0
   if (missingNames.length === 0 && isNoneLost)
     return {
       well: true,
-      saw: [`${active.size} active`, describeDeactivatedAgents(named), describeMaintenance(maintenanceNames)]
+      saw: [`${active.size} active`, describeDeactivatedAgents(agentStandings), describeMaintenance(maintenanceNames)]
         .filter(Boolean)
         .join('; '),
       wanted,
     }
   const [refused, leftDown] = await Promise.all([findRefusedAgents(ctx, missingNames), suggestLostAgentFix(ctx, lost)])
-  const isExplained = (name: NodeName) =>
-    refused.some(({ node }) => node === name) || lost.some(agent => getNodeName(agent) === name)
-  const others = missingNames.filter(name => !isExplained(name))
+  const isAbsenceExplained = (agentName: NodeName) =>
+    refused.some(({ node }) => node === agentName) || lost.some(agent => getNodeName(agent) === agentName)
+  const others = missingNames.filter(agentName => !isAbsenceExplained(agentName))
   const problems = refused.map(({ why }) => why)
   if (others.length > 0) problems.push(`${formatShortList(others)} not active`)
   if (lost.length > 0) problems.push(formatShortList(lost.map(describeUnreachableAgent), '; '))
-  else if (noHost > 0) problems.push(`${noHost} unreachable`)
+  else if (unidentifiedCount > 0) problems.push(`${unidentifiedCount} unreachable`)
   const [first] = [...missingNames, ...lost.flatMap(agent => getNodeName(agent) ?? [])]
-  const isOnlyInFile = wantedAgents === 'all-known' && isNoneLost && !named.some(({ name }) => name === first)
+  const isOnlyInFile = wantedAgents === 'all-known' && isNoneLost && !agentStandings.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : prefixSuggestion(ifRetired, suggestUnitRestart(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
@@ -110,14 +110,14 @@ async function suggestLostAgentFix(
       withTimeLimit(timeoutMs, suggestFix(ctx, host), () => new OperationError('no answer')).catch(() => undefined),
     ),
   )
-  return suggestions.find(text => text !== undefined)
+  return suggestions.find(suggestion => suggestion !== undefined)
 }
 
 async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Promise<Suggestion | undefined> {
   ctx.addAgents([{ name: node, address }])
   const { brokenSwap, hasOpenStep } = await fetchNodeStatus(ctx, node)
-  const [step] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
-  const endIt = step && suggestForRunningStep(step).at(-1)
-  if (endIt) return prefixSuggestion(`a step still runs on ${node}; wait for it, `, endIt)
+  const [runningStep] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
+  const endStepHint = runningStep && suggestForRunningStep(runningStep).at(-1)
+  if (endStepHint) return prefixSuggestion(`a step still runs on ${node}; wait for it, `, endStepHint)
   return brokenSwap && prefixSuggestion(`${node} is half installed: `, interruptedInstallSuggestion)
 }

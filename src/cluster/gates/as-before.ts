@@ -23,31 +23,31 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
   const currentApps = await fetchAppStatuses(marathon)
   const worse: string[] = []
-  const deletedApps: string[] = []
+  const deletedAppIds: string[] = []
   // An agent that was drained in the meantime does not count as lost.
   const connectedAgents = agents.filter(({ standing }) => standing !== 'not active')
-  const ids = new Map(connectedAgents.map(agent => [getAgentName(ctx, agent), agent.id]))
+  const agentIdByNode = new Map(connectedAgents.map(agent => [getAgentName(ctx, agent), agent.id]))
   const plannedAgents = baseline.agents.filter(({ node }) => !runInfo?.dropped.has(node))
   for (const { node, id } of plannedAgents) {
-    if (!ids.has(node)) worse.push(`agent ${node} is gone`)
-    else if (ids.get(node) !== id) worse.push(`agent ${node} has a new id`)
+    if (!agentIdByNode.has(node)) worse.push(`agent ${node} is gone`)
+    else if (agentIdByNode.get(node) !== id) worse.push(`agent ${node} has a new id`)
   }
   if (baseline.frameworkId !== info.frameworkId) worse.push(`Marathon's framework id is ${info.frameworkId ?? 'none'}`)
   const appsById = new Map(currentApps.map(app => [app.id, app]))
   for (const baselineApp of baseline.apps) {
-    const app = appsById.get(baselineApp.id)
-    if (!app) deletedApps.push(baselineApp.id)
-    else if (app.tasksRunning < baselineApp.running)
-      worse.push(`app ${baselineApp.id} runs ${app.tasksRunning} of ${baselineApp.running}`)
-    else if (app.tasksUnhealthy > baselineApp.unhealthy)
-      worse.push(`app ${baselineApp.id} has ${app.tasksUnhealthy} unhealthy tasks`)
+    const currentApp = appsById.get(baselineApp.id)
+    if (!currentApp) deletedAppIds.push(baselineApp.id)
+    else if (currentApp.tasksRunning < baselineApp.running)
+      worse.push(`app ${baselineApp.id} runs ${currentApp.tasksRunning} of ${baselineApp.running}`)
+    else if (currentApp.tasksUnhealthy > baselineApp.unhealthy)
+      worse.push(`app ${baselineApp.id} has ${currentApp.tasksUnhealthy} unhealthy tasks`)
   }
-  if (worse.length + deletedApps.length === 0)
+  if (worse.length + deletedAppIds.length === 0)
     return { well: true, saw: `agents: ${plannedAgents.length}, apps: ${baseline.apps.length}`, wanted }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
   const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
-  const saw = formatShortList([...worse, ...deletedApps.map(id => `app ${id} is gone`)], '; ')
-  return { well: false, saw, wanted, remedy, ...(deletedApps.length > 0 && { deleted: deletedApps }) }
+  const saw = formatShortList([...worse, ...deletedAppIds.map(appId => `app ${appId} is gone`)], '; ')
+  return { well: false, saw, wanted, remedy, ...(deletedAppIds.length > 0 && { deleted: deletedAppIds }) }
 }
 
 /**
@@ -58,12 +58,12 @@ const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
 export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {
   const wanted = 'no app lacks more tasks than before'
   const { agents } = await fetchAgents(ctx)
-  const agent = agents.find(candidate => getAgentName(ctx, candidate) === node)
+  const agent = agents.find(listedAgent => getAgentName(ctx, listedAgent) === node)
   // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
   if (!agent || agent.standing === 'not active')
     return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }
-  const { node: leader } = await findMarathonLeader(ctx)
-  const currentApps = toAppBaselines(await getCachedApps(ctx, leader))
+  const { node: marathonLeader } = await findMarathonLeader(ctx)
+  const currentApps = toAppBaselines(await getCachedApps(ctx, marathonLeader))
   const regressions = describeDegradedApps(currentApps, baseline)
   if (regressions.length === 0) return { well: true, saw: 'none lacks more tasks', wanted }
   return {

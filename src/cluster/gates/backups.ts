@@ -16,9 +16,9 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
   const store = await ctx.store()
   const wanted = 'a writable store'
   try {
-    const weaknesses = await store.check()
-    const saw = ['wrote, read and deleted a test object', ...weaknesses].join('; ')
-    return { well: true, saw, wanted, ...(weaknesses.length > 0 && { warning: weaknesses.join('; ') }) }
+    const storeWarnings = await store.check()
+    const saw = ['wrote, read and deleted a test object', ...storeWarnings].join('; ')
+    return { well: true, saw, wanted, ...(storeWarnings.length > 0 && { warning: storeWarnings.join('; ') }) }
   } catch (error) {
     const verdict = { well: false, saw: errorMessage(error), wanted }
     return error instanceof StoreError && error.remedy !== undefined ? { ...verdict, remedy: error.remedy } : verdict
@@ -34,29 +34,29 @@ export const freshBackupCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ct
 async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Promise<CheckVerdict> {
   const { newest, passedOver } = await findNewestGoodBackup(await getBackupCatalog(ctx))
   const hasKey = (await ctx.signing.ownKey()).kind === 'usable'
-  const backups =
+  const acceptedBackup =
     passedOver.flatMap(({ assessed }) => assessed ?? []).find(candidate => isUnsignedForLackOfKey(candidate, hasKey)) ??
     newest
   const [firstSkipped] = passedOver
   const noBackupText = firstSkipped ? `no backup that counts; ${firstSkipped.backup}: ${firstSkipped.why}` : 'no backup'
-  return checkBackupAge(backups ?? noBackupText, atMostSeconds, new Date())
+  return checkBackupAge(acceptedBackup ?? noBackupText, atMostSeconds, new Date())
 }
 
 /**
  * Checks the age of the run's own backup. After a long pause, a backup taken in the meantime counts too, but never one
  * from before the run's own.
  */
-async function checkOwnBackup(ctx: ClusterContext, backup: string, atMostSeconds: number): Promise<CheckVerdict> {
+async function checkOwnBackup(ctx: ClusterContext, backupId: string, atMostSeconds: number): Promise<CheckVerdict> {
   const now = await getSkewCorrectedBackupTime(ctx)
   const catalog = await getBackupCatalog(ctx, { now })
-  const ownBackup = await findOwnBackup(catalog, backup, (await ctx.signing.ownKey()).kind === 'usable')
+  const ownBackup = await findOwnBackup(catalog, backupId, (await ctx.signing.ownKey()).kind === 'usable')
   const verdict = checkBackupAge(ownBackup, atMostSeconds, now)
   if (verdict.well) return verdict
   const { newest } = await findNewestGoodBackup(catalog)
-  const isLater =
+  const hasLaterBackup =
     newest &&
-    compareBackupsOldestFirst(newest, typeof ownBackup === 'string' ? dateBackupByName(backup) : ownBackup) > 0
-  return isLater ? checkBackupAge(newest, atMostSeconds, now) : verdict
+    compareBackupsOldestFirst(newest, typeof ownBackup === 'string' ? dateBackupByName(backupId) : ownBackup) > 0
+  return hasLaterBackup ? checkBackupAge(newest, atMostSeconds, now) : verdict
 }
 
 /**
@@ -65,31 +65,31 @@ async function checkOwnBackup(ctx: ClusterContext, backup: string, atMostSeconds
  */
 async function findOwnBackup(
   catalog: BackupCatalog,
-  backup: string,
+  backupId: string,
   hasKey: boolean,
 ): Promise<AssessedBackup | string> {
-  const entry = await catalog.get(backup)
-  if (!entry || entry.kind === 'foreign') return `${backup} is not in the store`
-  const problem = getReasonBackupIsNotGood(entry)
-  if (entry.kind === 'whole' && problem?.kind === 'dated-in-future')
-    return { ...entry, finished: entry.manifest.finished }
-  if (entry.kind === 'whole' && (!problem || isUnsignedForLackOfKey(entry, hasKey))) return entry
-  return `${backup}: ${problem?.why}`
+  const catalogEntry = await catalog.get(backupId)
+  if (!catalogEntry || catalogEntry.kind === 'foreign') return `${backupId} is not in the store`
+  const problem = getReasonBackupIsNotGood(catalogEntry)
+  if (catalogEntry.kind === 'whole' && problem?.kind === 'dated-in-future')
+    return { ...catalogEntry, finished: catalogEntry.manifest.finished }
+  if (catalogEntry.kind === 'whole' && (!problem || isUnsignedForLackOfKey(catalogEntry, hasKey))) return catalogEntry
+  return `${backupId}: ${problem?.why}`
 }
 
 /** Accepts an unsigned backup if we have no usable key, since ours are then unsigned. */
-const isUnsignedForLackOfKey = ({ problem, manifest }: AssessedBackup, hasKey: boolean): boolean =>
-  !hasKey && problem?.kind === 'untrusted' && manifest.levels.stored
+const isUnsignedForLackOfKey = ({ problem, manifest }: AssessedBackup, hasSigningKey: boolean): boolean =>
+  !hasSigningKey && problem?.kind === 'untrusted' && manifest.levels.stored
 
 /**
  * Returns a passing verdict if the backup is recent enough.
- * @param candidate the backup, or the reason why there is none
+ * @param backupOrReason the backup, or the reason why there is none
  */
-function checkBackupAge(candidate: AssessedBackup | string, atMostSeconds: number, now: Date): CheckVerdict {
+function checkBackupAge(backupOrReason: AssessedBackup | string, atMostSeconds: number, now: Date): CheckVerdict {
   const wanted = `a verified backup at most ${formatDuration(atMostSeconds)} old`
   const remedy = suggest`take a backup:  dcosctl backup`
-  if (typeof candidate === 'string') return { well: false, saw: candidate, wanted, remedy }
-  const { backup, finished, manifest, signed } = candidate
+  if (typeof backupOrReason === 'string') return { well: false, saw: backupOrReason, wanted, remedy }
+  const { backup, finished, manifest, signed } = backupOrReason
   const age = (now.getTime() - Date.parse(finished)) / 1000
   if (age < -maxSkewSeconds) {
     const futureText = `${backup} is from ${formatDuration(-age)} in the future: a clock was wrong, or this host's is`

@@ -27,16 +27,16 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
   { node, version, reinstalls, onlyIdentity },
   ctx,
 ) => {
-  const start = await fetchNextStart(ctx, node, reinstalls)
+  const nextStart = await fetchNextStart(ctx, node, reinstalls)
   // Pass if the agent is already down, since the following steps may start it again.
-  if (!start) return { well: true, saw: `not compared: the agent on ${node} is not running`, wanted }
-  const { mesos } = start
+  if (!nextStart) return { well: true, saw: `not compared: the agent on ${node} is not running`, wanted }
+  const { mesos } = nextStart
   // MESOS_RECONFIGURATION_POLICY=additive came with DC/OS 1.11 (dcos/dcos gen/dcos-config.yaml).
-  const newPolicy = version.startsWith('1.10.') ? 'equal' : 'additive'
-  const findInIdentity = () => findAgentIdentityProblems(mesos, reinstalls ? newPolicy : undefined)
+  const reconfigurationPolicy = version.startsWith('1.10.') ? 'equal' : 'additive'
+  const findIdentityProblems = () => findAgentIdentityProblems(mesos, reinstalls ? reconfigurationPolicy : undefined)
   if (onlyIdentity) {
-    const problems = findInvalidFlags(mesos).length > 0 ? [] : await findInIdentity()
-    return toVerdict(new Map([[node, problems.map(problem => ({ ...problem, unit: mesos.unit.name }))]]))
+    const identityProblems = findInvalidFlags(mesos).length > 0 ? [] : await findIdentityProblems()
+    return toVerdict(new Map([[node, identityProblems.map(problem => ({ ...problem, unit: mesos.unit.name }))]]))
   }
   const [{ agents }, leader, { address }] = await Promise.all([
     fetchAgents(ctx),
@@ -44,9 +44,9 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
     ctx.hosts.host(node),
   ])
   const id = agents.find(agent => getAgentName(ctx, agent) === node && agent.standing !== 'not active')?.id
-  const problems = await findStartProblems(start, () =>
+  const problems = await findStartProblems(nextStart, () =>
     collectProblems([
-      findInIdentity(),
+      findIdentityProblems(),
       findAgentProblems(mesos, { address, id }),
       findBlockedRegistration(ctx, mesos, { leader, address }),
       findRefusedDomain(ctx, mesos, leader),
@@ -63,14 +63,14 @@ async function findBlockedRegistration(
 ): Promise<FoundProblems> {
   const leaderAddress = ctx.nodes.get(leader)?.address ?? ''
   const port = Number(running?.get('port') ?? agentPort)
-  const [[outbound = 'open'], [inbound = 'open']] = await Promise.all([
+  const [[outboundState = 'open'], [inboundState = 'open']] = await Promise.all([
     probeConnections(probes, [{ host: leaderAddress, port: mesosMasterPort }]),
-    ctx.hosts.host(leader).then(host => probeConnections(new HostProbes(host), [{ host: address, port }])),
+    ctx.hosts.host(leader).then(leaderHost => probeConnections(new HostProbes(leaderHost), [{ host: address, port }])),
   ])
   const fix = { words: "see the firewall's rules", command: shell`iptables-save` }
-  if (outbound !== 'open')
-    return { message: `it can't connect to port ${mesosMasterPort} of ${leader}: ${outbound}`, fix }
-  return inbound !== 'open' && { message: `${leader} can't connect to its port ${port}: ${inbound}`, fix }
+  if (outboundState !== 'open')
+    return { message: `it can't connect to port ${mesosMasterPort} of ${leader}: ${outboundState}`, fix }
+  return inboundState !== 'open' && { message: `${leader} can't connect to its port ${port}: ${inboundState}`, fix }
 }
 
 const getMasterFlags = createCachedRequest(fetchMesosFlags, 2000)
@@ -87,21 +87,21 @@ async function findRefusedDomain(
 
 export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async ({ masters, reinstalls }, ctx) => {
   const masterCount = listMasterNames(ctx).length
-  const unitProblems = await Promise.all(
+  const nodeProblemEntries = await Promise.all(
     masters.map(async node => {
-      const start = await fetchNextStart(ctx, node, reinstalls)
+      const nextStart = await fetchNextStart(ctx, node, reinstalls)
       const address = ctx.nodes.get(node)?.address ?? ''
-      if (!start) return []
-      const problems = await findStartProblems(start, () =>
+      if (!nextStart) return []
+      const problems = await findStartProblems(nextStart, () =>
         collectProblems([
-          findMasterProblems(start.mesos, { address, masterCount }),
-          findLockedOutAgents(ctx, start.mesos),
+          findMasterProblems(nextStart.mesos, { address, masterCount }),
+          findLockedOutAgents(ctx, nextStart.mesos),
         ]),
       )
       return [[node, problems] as const]
     }),
   )
-  const running = new Map(unitProblems.flat())
+  const running = new Map(nodeProblemEntries.flat())
   return running.size === 0 ? { well: true, saw: 'not checked: Mesos is not running', wanted } : toVerdict(running)
 }
 
@@ -111,18 +111,18 @@ const admissionFlags = [
   ['require_agent_domain', 'domain'],
 ] as const
 
-async function findLockedOutAgents(ctx: ClusterContext, start: MesosStart): Promise<FoundProblems> {
-  const requirements = admissionFlags.filter(([flag]) => start.isChanged(flag) && isFlagOn(start, flag))
-  if (requirements.length === 0) return undefined
-  const active = (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active')
-  const agents = await mapParallel(active, maxParallelNodes, async ({ name }) => ({
+async function findLockedOutAgents(ctx: ClusterContext, mesosStart: MesosStart): Promise<FoundProblems> {
+  const newAdmissionFlags = admissionFlags.filter(([flag]) => mesosStart.isChanged(flag) && isFlagOn(mesosStart, flag))
+  if (newAdmissionFlags.length === 0) return undefined
+  const activeAgents = (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active')
+  const agentsWithFlags = await mapParallel(activeAgents, maxParallelNodes, async ({ name }) => ({
     name,
     flags: await fetchMesosFlags(createNodeServiceHttpClient(ctx, name, 'agent')).catch(() => undefined),
   }))
-  return requirements.flatMap(([flag, neededFlag]) => {
-    const names = agents.flatMap(({ name, flags }) => (flags && !(neededFlag in flags) ? name : []))
-    const cause = `would lock out the agents without MESOS_${neededFlag.toUpperCase()}: ${formatShortList(names)}`
-    return names.length > 0 ? start.blame(flag, cause) : []
+  return newAdmissionFlags.flatMap(([masterFlag, agentFlag]) => {
+    const lockedOutNames = agentsWithFlags.flatMap(({ name, flags }) => (flags && !(agentFlag in flags) ? name : []))
+    const cause = `would lock out the agents without MESOS_${agentFlag.toUpperCase()}: ${formatShortList(lockedOutNames)}`
+    return lockedOutNames.length > 0 ? mesosStart.blame(masterFlag, cause) : []
   })
 }
 
@@ -131,9 +131,9 @@ function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>
   const [first] = nodeProblems
   if (!first) return { well: true, saw: 'nothing speaks against it', wanted }
   const problemsByUnit = Map.groupBy(nodeProblems, ({ node, problem }) => `${problem.unit} on ${node}`)
-  const lines = [...problemsByUnit].map(([unit, unitProblems]) => {
+  const lines = [...problemsByUnit].map(([unitOnNode, unitProblems]) => {
     const messages = unitProblems.map(({ problem }) => problem.message)
-    return `${unit} would not start again: ${formatShortList(messages, '; ')}`
+    return `${unitOnNode} would not start again: ${formatShortList(messages, '; ')}`
   })
   return { well: false, saw: formatShortList(lines, '; '), wanted, remedy: suggestStartFix(first.node, first.problem) }
 }

@@ -10,7 +10,7 @@ import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
 export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ masters }, ctx) => {
-  const members = ctx.file.masters.filter(({ name }) => masters.includes(name))
+  const checkedMasters = ctx.file.masters.filter(({ name }) => masters.includes(name))
   // The copies of an excluded master may be missing. But while its CockroachDB works, it may hold one of the last two.
   const excludedMasters = await Promise.all(
     ctx.file.masters
@@ -22,13 +22,13 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
   )
   const wantsAllCopies = excludedMasters.every(({ ranges }) => typeof ranges === 'number')
   const neededMaster = wantsAllCopies ? excludedMasters.find(({ ranges }) => ranges !== 0) : undefined
-  const messages = {
+  const verdictTexts = {
     well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
     remedy: (node: string) =>
       suggest`see why:  ${buildSudoExecCommand([node], shell`${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
   }
-  return checkEveryNode(masters, messages, async node => {
+  return checkEveryNode(masters, verdictTexts, async node => {
     if (getOverlayLogRecoveredMetric(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))) === 0)
       return 'has not recovered its overlay log'
     const { iamRanges } = await fetchBasicHostFacts(ctx, node)
@@ -48,7 +48,7 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     if (exit !== 0) return `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}`
     if (stdout.trim() === 'none') return undefined
     // A member has no name until it has started (dcos/dcos etcd_discovery.py).
-    const missingMember = members.find(({ address }) => !stdout.includes(`"etcd-${address}"`))
+    const missingMember = checkedMasters.find(({ address }) => !stdout.includes(`"etcd-${address}"`))
     return missingMember && `does not list ${missingMember.name} as a member of etcd`
   })
 }

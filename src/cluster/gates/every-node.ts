@@ -17,25 +17,25 @@ type Problem = string | undefined
  */
 export async function checkEveryNode(
   nodes: readonly NodeName[],
-  words: { readonly well: string; readonly wanted: string; readonly remedy?: (firstNode: NodeName) => Suggestion },
-  query: (node: NodeName) => Promise<Problem>,
+  texts: { readonly well: string; readonly wanted: string; readonly remedy?: (firstNode: NodeName) => Suggestion },
+  findProblem: (node: NodeName) => Promise<Problem>,
 ): Promise<CheckVerdict> {
-  const problems = await mapParallel(nodes, maxParallelNodes, async node => {
+  const nodeResults = await mapParallel(nodes, maxParallelNodes, async node => {
     try {
-      const problem = await query(node)
+      const problem = await findProblem(node)
       return problem === undefined ? undefined : { node, message: `${node} ${problem}` }
     } catch (error) {
       const message = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
       return { node, message, error, isUnknown: !provesServiceDown(error) }
     }
   })
-  const failures = problems.filter(problem => problem !== undefined)
+  const failures = nodeResults.filter(problem => problem !== undefined)
   const [firstFailure] = failures
-  if (!firstFailure) return { well: true, saw: words.well, wanted: words.wanted }
+  if (!firstFailure) return { well: true, saw: texts.well, wanted: texts.wanted }
   const saw = formatNodeProblems(failures)
-  const remedy = findErrorSuggestion(firstFailure.error) ?? words.remedy?.(firstFailure.node)
+  const remedy = findErrorSuggestion(firstFailure.error) ?? texts.remedy?.(firstFailure.node)
   const unknown = failures.every(({ isUnknown }) => isUnknown)
-  return { well: false, ...(unknown && { unknown }), saw, wanted: words.wanted, ...(remedy && { remedy }) }
+  return { well: false, ...(unknown && { unknown }), saw, wanted: texts.wanted, ...(remedy && { remedy }) }
 }
 
 /** Returns text like `3 of 3 masters`. */

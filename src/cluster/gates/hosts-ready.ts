@@ -23,28 +23,28 @@ import { checkAllMembersHaveSameData } from './members-agree.ts'
 
 export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ masters }, ctx) => {
   const { agents, rest } = await sampleAgents(ctx)
-  const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
-  const nodes = [...masters, ...active]
+  const activeAgentNames = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
+  const nodes = [...masters, ...activeAgentNames]
   const warnings: string[] = []
-  const suggestions = new Map<NodeName, Suggestion | undefined>()
-  const messages = {
+  const remedyByNode = new Map<NodeName, Suggestion | undefined>()
+  const verdictTexts = {
     well: `on ${formatNOfNNodes(nodes, 'node')}`,
     wanted:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
-    remedy: (first: NodeName) => suggestions.get(first) ?? suggest`see what to do about it:  dcosctl check --all`,
+    remedy: (first: NodeName) => remedyByNode.get(first) ?? suggest`see what to do about it:  dcosctl check --all`,
   }
-  const verdict = await checkEveryNode(nodes, messages, async node => {
+  const verdict = await checkEveryNode(nodes, verdictTexts, async node => {
     const problems = await findHostProblems(ctx, node, masters.includes(node))
-    const errors = problems.filter(({ isError }) => isError)
+    const blockingProblems = problems.filter(({ isError }) => isError)
     const mildProblems = problems.filter(({ isError }) => !isError)
-    suggestions.set(node, errors[0]?.remedy)
+    remedyByNode.set(node, blockingProblems[0]?.remedy)
     warnings.push(...mildProblems.map(({ message }) => `${node} ${message}`))
-    return errors.length === 0 ? undefined : errors.map(({ message }) => message).join(', ')
+    return blockingProblems.length === 0 ? undefined : blockingProblems.map(({ message }) => message).join(', ')
   })
-  const disagreement = await checkAllMembersHaveSameData(ctx, masters)
-  if (disagreement && verdict.well) return disagreement
+  const dataMismatchVerdict = await checkAllMembersHaveSameData(ctx, masters)
+  if (dataMismatchVerdict && verdict.well) return dataMismatchVerdict
   const extraNotes = [
-    ...(disagreement ? [disagreement.saw] : []),
+    ...(dataMismatchVerdict ? [dataMismatchVerdict.saw] : []),
     ...(warnings.length > 0 ? [`warnings: ${formatShortList(warnings, '; ')}`] : []),
     ...(rest ? [rest] : []),
   ]
@@ -63,15 +63,15 @@ async function findHostProblems(
   isMaster: boolean,
 ): Promise<readonly HostProblem[]> {
   const [host, stepProblem] = await Promise.all([fetchBasicHostFacts(ctx, node), findWhyNodeCannotRunSteps(ctx, node)])
-  const limit = ctx.file.checks.limits[freeDiskSpaceLimit.id] ?? freeDiskSpaceLimit.usual
-  const results: readonly (readonly [what: string, complaint: NodeCheckProblem])[] = [
+  const freeDiskLimit = ctx.file.checks.limits[freeDiskSpaceLimit.id] ?? freeDiskSpaceLimit.usual
+  const subjectProblems: readonly (readonly [what: string, complaint: NodeCheckProblem])[] = [
     ['clock', findClockSyncProblem(host)],
-    ['disks', findLowDiskSpaceProblem(host, limit)],
+    ['disks', findLowDiskSpaceProblem(host, freeDiskLimit)],
     ['packages', findInterruptedPackageSwap(host)],
     ['IAM database', findIamReplicationProblem(host)],
     ['overlay log', isMaster ? await findOverlayProblem(ctx, node) : undefined],
   ]
-  const problems = results.flatMap(([subject, problem]) => {
+  const problems = subjectProblems.flatMap(([subject, problem]) => {
     if (problem === undefined) return []
     const isError = typeof problem === 'string'
     return [{ isError, message: `has a problem with its ${subject}: ${isError ? problem : problem.message}` }]
@@ -82,8 +82,8 @@ async function findHostProblems(
     message: formatScheduledReboot(reboot),
     remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
   }))
-  const steps = stepProblem === undefined ? [] : [{ isError: true, message: `can't run steps: ${stepProblem}` }]
-  return [...rebootProblems, ...steps, ...problems]
+  const stepProblems = stepProblem === undefined ? [] : [{ isError: true, message: `can't run steps: ${stepProblem}` }]
+  return [...rebootProblems, ...stepProblems, ...problems]
 }
 
 /** Reports a master whose overlay log has not recovered, since returning agents would then get no overlay network. */

@@ -21,27 +21,27 @@ const checksTimeoutMs = 120_000
 export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, ctx) => {
   const { hosts, cache } = ctx
   const wanted = `DC/OS ${version}, services running, DC/OS' own checks passing`
-  const status = await fetchNodeStatus({ hosts, cache }, node)
+  const nodeStatus = await fetchNodeStatus({ hosts, cache }, node)
   const problems: string[] = []
-  if (status.brokenSwap) problems.push(`a package installation was interrupted (${status.brokenSwap})`)
-  if (status.version !== version) problems.push(`it runs ${status.version ?? 'an unknown version'}`)
-  else if (packages !== undefined && status.packages !== packages) problems.push('it lacks the new configuration')
+  if (nodeStatus.brokenSwap) problems.push(`a package installation was interrupted (${nodeStatus.brokenSwap})`)
+  if (nodeStatus.version !== version) problems.push(`it runs ${nodeStatus.version ?? 'an unknown version'}`)
+  else if (packages !== undefined && nodeStatus.packages !== packages) problems.push('it lacks the new configuration')
   const unit = role === 'master' ? 'mesosMaster' : 'agent'
   let passedText = 'checks pass'
-  const isDown = ![dcosUnits[unit], dcosUnits.publicAgent].some(unitName => status.activeUnits.includes(unitName))
+  const isDown = ![dcosUnits[unit], dcosUnits.publicAgent].some(unitName => nodeStatus.activeUnits.includes(unitName))
   if (isDown) problems.push(`${dcosUnits[unit]} is not running`)
   if (problems.length === 0) {
     const host = await hosts.host(node)
-    const result = await host.run(runDcosChecksScript, {
+    const checksResult = await host.run(runDcosChecksScript, {
       purpose: "running DC/OS' checks",
       runAs: 'root',
       timeoutMs: checksTimeoutMs,
     })
-    problems.push(...parseFailedDcosChecks(result.stdout))
-    if (!hasDcosCheckRunner(result.stdout)) passedText = 'this release has no checks of its own'
+    problems.push(...parseFailedDcosChecks(checksResult.stdout))
+    if (!hasDcosCheckRunner(checksResult.stdout)) passedText = 'this release has no checks of its own'
   }
   // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
-  const hasOtherVersion = status.version !== undefined && status.version !== version && !status.brokenSwap
+  const hasOtherVersion = nodeStatus.version !== undefined && nodeStatus.version !== version && !nodeStatus.brokenSwap
   const remedy = isDown
     ? suggestUnitRestart(node, unit)
     : hasOtherVersion
@@ -68,13 +68,13 @@ export async function compareNodeVersions(
     nodes,
     { well: '', wanted: version ?? 'one version on all nodes' },
     async node => {
-      const status = await fetchNodeStatus(ctx, node)
-      if (status.brokenSwap) {
+      const nodeStatus = await fetchNodeStatus(ctx, node)
+      if (nodeStatus.brokenSwap) {
         isTorn = true
-        return `has an interrupted package installation (${status.brokenSwap})`
+        return `has an interrupted package installation (${nodeStatus.brokenSwap})`
       }
-      if (!status.version) return `has no readable /${dcosVersionFile}`
-      getOrCreate(nodesByVersion, status.version, () => []).push(node)
+      if (!nodeStatus.version) return `has no readable /${dcosVersionFile}`
+      getOrCreate(nodesByVersion, nodeStatus.version, () => []).push(node)
       return undefined
     },
   )
@@ -90,7 +90,7 @@ export async function compareNodeVersions(
     const saw = version === undefined ? `${versions[0]} ${nodesText}` : nodesText
     return { verdict: { well: true, saw, wanted }, versions: 1 }
   }
-  const descriptions = [...nodesByVersion].map(
+  const versionSummaries = [...nodesByVersion].map(
     ([versionText, nodeNames]) =>
       `${versionText} on ${formatShortList(collapseNameRanges(nodeNames.toSorted(compareNamesNaturally)))}`,
   )
@@ -98,5 +98,5 @@ export async function compareNodeVersions(
     version === undefined
       ? suggest`if no upgrade is running, finish the last one:  dcosctl upgrade`
       : suggest`see all masters:  dcosctl status`
-  return { verdict: { well: false, saw: descriptions.join('; '), wanted, remedy }, versions: versions.length }
+  return { verdict: { well: false, saw: versionSummaries.join('; '), wanted, remedy }, versions: versions.length }
 }

@@ -12,15 +12,15 @@ import type { GateCheck } from './checker.ts'
 /** Passes if Marathon answers on each master, and its leader can launch tasks. */
 export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ masters }, ctx) => {
   const wanted = 'Marathon answering, and connected to Mesos'
-  const pings = masters.map(node =>
+  const pendingPings = masters.map(node =>
     pingMarathonOnNode(ctx, node).then(
       () => [],
       (error: unknown) => [{ node, error }],
     ),
   )
-  const frameworksQuery = findRegisteredFrameworks(ctx)
-  await frameworksQuery.catch(() => {})
-  const failedPings = (await Promise.all(pings)).flat()
+  const pendingFrameworks = findRegisteredFrameworks(ctx)
+  await pendingFrameworks.catch(() => {})
+  const failedPings = (await Promise.all(pendingPings)).flat()
   const suggestLog = (...nodes: readonly string[]) => suggest`see why:  ${buildNodeLogsCommand('marathon', ...nodes)}`
   if (failedPings.length > 0)
     return {
@@ -30,10 +30,10 @@ export const marathonConnectedCheck: GateCheck<'marathon-connected'> = async ({ 
       wanted,
       remedy: suggestLog(...failedPings.map(({ node }) => node)),
     }
-  const frameworks = await frameworksQuery
-  const problem = describeDisconnectedMarathon(frameworks)
-  if (problem === undefined) return { well: true, saw: 'it answers, and is connected to Mesos', wanted }
-  return { well: false, saw: problem, wanted, remedy: suggestLog(frameworks.marathonLeader) }
+  const frameworks = await pendingFrameworks
+  const connectionProblem = describeDisconnectedMarathon(frameworks)
+  if (connectionProblem === undefined) return { well: true, saw: 'it answers, and is connected to Mesos', wanted }
+  return { well: false, saw: connectionProblem, wanted, remedy: suggestLog(frameworks.marathonLeader) }
 }
 
 /** Passes if Marathon has a leader that answers. */

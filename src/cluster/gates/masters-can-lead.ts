@@ -60,16 +60,16 @@ export async function judgeElection(
   survey: ElectionSurvey,
   scope: ElectionScope,
 ): Promise<CheckVerdict & { readonly next?: readonly Suggestion[] }> {
-  const queriedNodes = scope.masters.filter(node => survey.reports.has(node))
+  const answeringMasters = scope.masters.filter(node => survey.reports.has(node))
   const [firstMaster = ''] = scope.masters
-  if (queriedNodes.length === 0) return describeSilentMaster(ctx, firstMaster, survey.errors.get(firstMaster))
+  if (answeringMasters.length === 0) return describeSilentMaster(ctx, firstMaster, survey.errors.get(firstMaster))
   const wanted = describeWanted(ctx)
   const problems = await findElectionProblems(ctx, survey, scope)
   const next = uniqueSuggestions(problems.map(({ remedy }) => remedy))
   const [remedy] = next
   if (remedy) return { well: false, saw: problems.map(({ message }) => message).join('; '), wanted, remedy, next }
-  const agents = survey.agents.filter(node => survey.reports.has(node))
-  const triedText = `tried on ${formatCount(queriedNodes.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(agents.length, 'agent')}` : ''}`
+  const answeringAgents = survey.agents.filter(node => survey.reports.has(node))
+  const triedText = `tried on ${formatCount(answeringMasters.length, getMasterOrMemberNoun(ctx))}${survey.hasMesos ? ` and ${formatCount(answeringAgents.length, 'agent')}` : ''}`
   return { well: true, saw: [triedText, ...listSurveyGaps(survey, scope)].join('; '), wanted }
 }
 

@@ -16,20 +16,20 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
   const wanted = 'one leader, recovered and known to every master'
   const rows = await Promise.all(
     masters.map(async name => {
-      const mesos = createNodeServiceHttpClient(ctx, name, 'mesos')
+      const mesosClient = createNodeServiceHttpClient(ctx, name, 'mesos')
       const [{ standing, logMembers }, reportedLeader] = await Promise.all([
         getMasterHealth(ctx, name),
-        fetchReportedLeader(mesos),
+        fetchReportedLeader(mesosClient),
       ])
       return { name, standing, logMembers, reportedLeader }
     }),
   )
   const leaders = rows.filter(({ standing }) => standing === 'leading')
-  const unrecoveredRows = rows.filter(({ standing }) => standing === 'elected-not-recovered')
+  const unrecoveredLeaders = rows.filter(({ standing }) => standing === 'elected-not-recovered')
   const [leader] = leaders
   const remedy = suggest`see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
-  if (unrecoveredRows.length > 0) {
-    const saw = `${unrecoveredRows.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
+  if (unrecoveredLeaders.length > 0) {
+    const saw = `${unrecoveredLeaders.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
     return { well: false, saw, wanted, remedy }
   }
   if (!leader || leaders.length > 1) {
@@ -59,9 +59,9 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
 
 export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async ({ masters }, ctx) => {
   const wanted = 'registrar/log/recovered = 1 on every master'
-  const lostMasters = await findMastersWithLostReplicatedLogs(ctx)
-  if (lostMasters.some(name => masters.includes(name))) {
-    const saw = `${describeLostReplicatedLogs(lostMasters)} (registrar/log/recovered = 0)`
+  const mastersWithLostLogs = await findMastersWithLostReplicatedLogs(ctx)
+  if (mastersWithLostLogs.some(masterName => masters.includes(masterName))) {
+    const saw = `${describeLostReplicatedLogs(mastersWithLostLogs)} (registrar/log/recovered = 0)`
     return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
   }
   return checkEveryNode(

@@ -22,11 +22,11 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ct
   })
   if (deployments.length === 0) return { well: true, saw: 'none', wanted }
   const waitReasons = await findWaitingDeployments(marathon, deployments)
-  const reasons = formatDeploymentWaitReasons(waitReasons)
+  const reasonsText = formatDeploymentWaitReasons(waitReasons)
   const apps = [...new Set(deployments.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {
     well: false,
-    saw: `${deployments.length} running${reasons || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
+    saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
     wanted,
     remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waitReasons[0] ?? deployments[0])?.id ?? 'ID'}`,
   }

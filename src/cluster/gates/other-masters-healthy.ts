@@ -32,12 +32,12 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
       wanted: `${quorum} masters, for a quorum`,
     }
   }
-  const [peerProblems, steps] = await Promise.all([
+  const [peerFailures, runningStepVerdict] = await Promise.all([
     findProblemsOfOthers(node, others, ctx, signal),
     checkNoRunningSteps(ctx, others, 'fail'),
   ])
   // Report a running step first: it may stop its master at any moment, or be the reason why that master is unhealthy.
-  if (steps && !steps.unknown) return steps
+  if (runningStepVerdict && !runningStepVerdict.unknown) return runningStepVerdict
   const allMasters = [node, ...others]
   const clusterVerdicts = isRetry
     ? []
@@ -45,15 +45,15 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
         exhibitorAllServingCheck({ ask: 'all-serving', masters: allMasters }, ctx, signal),
         zookeeperQuorumCheck({ ask: 'zookeeper-quorum', masters: allMasters }, ctx, signal),
       ])
-  const failures = [...clusterVerdicts.filter(({ well }) => !well), ...peerProblems]
+  const failures = [...clusterVerdicts.filter(({ well }) => !well), ...peerFailures]
   if (failures.length === 0) {
-    const objection = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? steps
-    return objection ?? { well: true, saw: describeHealthy(others), wanted }
+    const blockingVerdict = (await checkMembersHaveSameData(ctx, node, others, 'restart')) ?? runningStepVerdict
+    return blockingVerdict ?? { well: true, saw: describeHealthy(others), wanted }
   }
   const saw = [...new Set(failures.map(({ saw }) => saw))].join('; ')
   if (failures.some(({ remedy }) => remedy === restoreReplicatedLogsSuggestion))
     return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
-  if (peerProblems.length > 0)
+  if (peerFailures.length > 0)
     return { well: false, saw, wanted, remedy: suggest`${node} was not changed; fix the others first:  dcosctl check` }
   return {
     well: false,
@@ -89,14 +89,14 @@ async function findProblemsOfOthers(
 /** Passes if the other ZooKeeper servers have all data and can do without this one. */
 export const otherMembersInSyncCheck: GateCheck<'others-can-fill'> = async ({ node, others }, ctx) => {
   const wanted = `${others.join(' and ')} in sync`
-  const [members, steps] = await Promise.all([
+  const [memberStatuses, runningStepVerdict] = await Promise.all([
     fetchZookeeperMembers(ctx, [...others, node]),
     checkNoRunningSteps(ctx, others, 'pass'),
   ])
-  if (steps) return steps
+  if (runningStepVerdict) return runningStepVerdict
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node))
     return { well: false, saw: `without ${node}, the others have no quorum`, wanted }
-  const problem = findQuorumProblemWithout(node, members)
+  const problem = findQuorumProblemWithout(node, memberStatuses)
   if (problem === undefined)
     return (await checkMembersHaveSameData(ctx, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
   return { well: false, saw: problem, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...others)}` }

@@ -15,32 +15,32 @@ import { fetchNodeStatus, maxNodeStatusAgeForPlanningMs } from '../discovery/nod
 import type { GateCheck } from './checker.ts'
 
 function isInSubnet(address: string, subnet: string | null | undefined): boolean {
-  const [network = '', bits] = subnet?.split('/') ?? []
+  const [network = '', prefixLength] = subnet?.split('/') ?? []
   if (!isIPv4(address) || !isIPv4(network)) return false
-  const list = new BlockList()
-  list.addSubnet(network, Number(bits))
-  return list.check(address)
+  const subnetMatcher = new BlockList()
+  subnetMatcher.addSubnet(network, Number(prefixLength))
+  return subnetMatcher.check(address)
 }
 
 /**
  * Returns how an agent differs from the master's record, if it does.
- * @param addresses those of its interfaces. A restarted agent takes the master's subnet, but Docker's bridge keeps the old
+ * @param interfaceAddresses those of its interfaces. A restarted agent takes the master's subnet, but Docker's bridge keeps the old
  */
 export function findOverlayMismatch(
   agent: OverlayAgent,
   masterRecord: OverlayAgent | undefined,
-  addresses: readonly string[],
+  interfaceAddresses: readonly string[],
 ): string | undefined {
   // An agent that has just started reports none yet, but its bridges are there.
   const overlays = agent.overlays.length > 0 ? agent.overlays : (masterRecord?.overlays ?? [])
   return overlays.flatMap(({ info, subnet, backend }) => {
-    const givenOverlay = masterRecord?.overlays.find(overlay => overlay.info.name === info.name)
-    if (!givenOverlay) return [`uses ${subnet ?? info.name}, of which the master has no record`]
-    if (subnet !== givenOverlay.subnet) return [`uses ${subnet}, not ${givenOverlay.subnet}`]
-    const vtep = backend?.vxlan?.vtep_ip
-    const givenVtep = givenOverlay.backend?.vxlan?.vtep_ip
-    if (vtep !== givenVtep) return [`has the VTEP ${vtep}, not ${givenVtep}`]
-    return addresses
+    const recordedOverlay = masterRecord?.overlays.find(overlay => overlay.info.name === info.name)
+    if (!recordedOverlay) return [`uses ${subnet ?? info.name}, of which the master has no record`]
+    if (subnet !== recordedOverlay.subnet) return [`uses ${subnet}, not ${recordedOverlay.subnet}`]
+    const agentVtep = backend?.vxlan?.vtep_ip
+    const recordedVtep = recordedOverlay.backend?.vxlan?.vtep_ip
+    if (agentVtep !== recordedVtep) return [`has the VTEP ${agentVtep}, not ${recordedVtep}`]
+    return interfaceAddresses
       .filter(address => address !== agent.ip && isInSubnet(address, info.subnet) && !isInSubnet(address, subnet))
       .map(address => `has a bridge at ${address}, outside its ${subnet}`)
   })[0]
@@ -58,27 +58,27 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgents = Inf
   const masterRecords = await fetchOverlayAgents(await getMesosLeaderClient(ctx))
   if (!masterRecords) return { well: true, saw: 'this cluster has no overlay network', wanted, isComplete: true }
   const recordByAddress = new Map(masterRecords.map((agent, order) => [agent.ip, { ...agent, order }]))
-  const compare = async (node: string) => {
-    const agent = await fetchOverlaysOfAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
+  const findAgentMismatch = async (node: string) => {
+    const agentOverlays = await fetchOverlaysOfAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
     const { addresses } = await fetchNodeStatus(ctx, node, maxNodeStatusAgeForPlanningMs)
-    return agent && findOverlayMismatch(agent, recordByAddress.get(agent.ip), addresses)
+    return agentOverlays && findOverlayMismatch(agentOverlays, recordByAddress.get(agentOverlays.ip), addresses)
   }
-  const getOrder = ({ address }: NamedAgent) => recordByAddress.get(address)?.order ?? masterRecords.length
+  const getRecordIndex = ({ address }: NamedAgent) => recordByAddress.get(address)?.order ?? masterRecords.length
   const connected = (await discoverAgents(ctx)).filter(({ standing }) => standing !== 'not active')
-  const chosen = connected.toSorted((a, b) => getOrder(a) - getOrder(b)).slice(-maxAgents)
-  const results = await mapParallel(chosen, maxParallelNodes, ({ name }) =>
-    compare(name).then(
+  const chosen = connected.toSorted((a, b) => getRecordIndex(a) - getRecordIndex(b)).slice(-maxAgents)
+  const agentResults = await mapParallel(chosen, maxParallelNodes, ({ name }) =>
+    findAgentMismatch(name).then(
       mismatch => ({ name, mismatch, hasAnswered: true }),
       () => ({ name, mismatch: undefined, hasAnswered: false }),
     ),
   )
-  const wrongAgents = results.filter(({ mismatch }) => mismatch !== undefined)
-  const silentAgents = results.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
-  const mismatches = wrongAgents.map(({ name, mismatch }) => `${name} ${mismatch}`)
+  const wrongAgents = agentResults.filter(({ mismatch }) => mismatch !== undefined)
+  const silentAgents = agentResults.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
+  const mismatchTexts = wrongAgents.map(({ name, mismatch }) => `${name} ${mismatch}`)
   const saw = omitFalse(
     wrongAgents.length > 0
-      ? formatShortList(mismatches, '; ')
-      : `right on ${formatCount(results.length - silentAgents.length, 'agent')}`,
+      ? formatShortList(mismatchTexts, '; ')
+      : `right on ${formatCount(agentResults.length - silentAgents.length, 'agent')}`,
     silentAgents.length > 0 && `${formatShortList(silentAgents)} can't be asked`,
     chosen.length < connected.length && `${formatCount(connected.length - chosen.length, 'older agent')} not checked`,
   ).join('; ')

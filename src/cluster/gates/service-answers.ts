@@ -10,10 +10,10 @@ import { AwaitingQuorumError, fetchZookeeperState, ZookeeperDownError } from '..
 import type { GateCheck } from './checker.ts'
 
 export const serviceAnswersCheck: GateCheck<'service-answers'> = async ({ node, service, answers }, ctx) => {
-  const silence = await explainNoAnswer(ctx, node, service)
-  const saw = silence ?? 'it answers'
+  const noAnswerReason = await explainNoAnswer(ctx, node, service)
+  const saw = noAnswerReason ?? 'it answers'
   const wanted = answers ? 'an answer' : 'no answer'
-  if (answers === (silence === undefined)) return { well: true, saw, wanted }
+  if (answers === (noAnswerReason === undefined)) return { well: true, saw, wanted }
   const restartHint = suggest`if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
   return { well: false, saw, wanted, remedy: answers ? suggest`find the cause:  dcosctl status` : restartHint }
 }
@@ -37,7 +37,7 @@ export async function explainNoAnswer(
     return undefined
   } catch (error) {
     if (error instanceof AwaitingQuorumError) return undefined
-    if ([PortClosedError, NodeTimeoutError, ZookeeperDownError].some(kind => error instanceof kind))
+    if ([PortClosedError, NodeTimeoutError, ZookeeperDownError].some(errorClass => error instanceof errorClass))
       return errorMessage(error)
     throw error
   }

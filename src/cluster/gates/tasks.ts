@@ -59,15 +59,15 @@ export const tasksSurviveCheck: GateCheck<'tasks-survive'> = async (check, ctx) 
 async function fetchTasks(ctx: ClusterContext, node: NodeName): Promise<readonly TaskRecord[]> {
   const agentState = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
   if (agentState) return agentState.tasks
-  const [{ agents }, tasks] = await Promise.all([
+  const [{ agents }, clusterTasks] = await Promise.all([
     fetchAgents(ctx),
     getMesosLeaderClient(ctx).then(fetchTasksFromMaster),
   ])
   // An agent that has disconnected is down already, and a restart can only help its tasks.
-  const ids = agents.flatMap(agent =>
+  const agentIds = agents.flatMap(agent =>
     getAgentName(ctx, agent) === node && agent.standing !== 'not active' ? [agent.id] : [],
   )
-  return tasks.filter(({ agentId }) => ids.includes(agentId))
+  return clusterTasks.filter(({ agentId }) => agentIds.includes(agentId))
 }
 
 type TasksKept = Extract<Check, { ask: 'tasks-kept' }>
@@ -83,26 +83,26 @@ const outcomeWords = {
   forgotten: 'ended, and Mesos no longer knows how',
 } as const
 
-export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signal, _again, run) => {
+export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signal, _again, runInfo) => {
   const wanted = 'no lost task'
-  const agents = check.agents.filter(({ node }) => !run?.dropped.has(node))
-  const records = await fetchRecords(ctx, agents)
+  const plannedAgents = check.agents.filter(({ node }) => !runInfo?.dropped.has(node))
+  const tasksByAgentId = await fetchRecords(ctx, plannedAgents)
   // A run is named like a backup, after its start.
-  const sinceSeconds = parseBackupIdTime(run?.run ?? '').getTime() / 1000
-  const tasks = agents.flatMap(agent =>
-    [...(records.get(agent.id)?.values() ?? [])]
-      .filter(task => includesTask(agent.running, task) || wasLostSince(task, sinceSeconds))
+  const runStartSeconds = parseBackupIdTime(runInfo?.run ?? '').getTime() / 1000
+  const tasksWithAgent = plannedAgents.flatMap(agent =>
+    [...(tasksByAgentId.get(agent.id)?.values() ?? [])]
+      .filter(task => includesTask(agent.running, task) || wasLostSince(task, runStartSeconds))
       .map(task => ({ task, agent })),
   )
-  const endedTasks = tasks.filter(({ task }) => getTaskOutcome(task) === 'lost')
-  const overrides = (endedTasks.length > 0 && run?.listOverridden?.()) || []
-  const isOverridden = ({ framework }: TaskRecord, node: string): boolean =>
-    overrides.some(
+  const allLostTasks = tasksWithAgent.filter(({ task }) => getTaskOutcome(task) === 'lost')
+  const gateOverrides = (allLostTasks.length > 0 && runInfo?.listOverridden?.()) || []
+  const isTaskOverridden = ({ framework }: TaskRecord, node: string): boolean =>
+    gateOverrides.some(
       ({ check, affected }) =>
         listAgentsOfTaskCheck(check).includes(node) && (affected?.includes(framework.id) ?? true),
     )
-  const lostTasks = endedTasks
-    .filter(({ task, agent }) => !includesTask(agent.accepted, task) && !isOverridden(task, agent.node))
+  const lostTasks = allLostTasks
+    .filter(({ task, agent }) => !includesTask(agent.accepted, task) && !isTaskOverridden(task, agent.node))
     .filter(({ task }) => !check.acceptedFrameworks.includes(task.framework.id))
     .map(({ task, agent }) => ({ task, node: agent.node, reason: task.state }))
   if (lostTasks.length > 0)
@@ -113,21 +113,21 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
       affected: listFrameworkIds(lostTasks),
       remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
-  const outcomes = [
-    ...tasks.map(({ task }) => getTaskOutcome(task)),
-    ...agents.flatMap(agent => listMissing(agent, records.get(agent.id))).map(() => 'forgotten'),
+  const taskOutcomes = [
+    ...tasksWithAgent.map(({ task }) => getTaskOutcome(task)),
+    ...plannedAgents.flatMap(agent => listMissing(agent, tasksByAgentId.get(agent.id))).map(() => 'forgotten'),
   ]
-  const counts = Object.entries(outcomeWords).flatMap(([outcome, label]) => {
-    const count = outcomes.filter(candidate => candidate === outcome).length
-    return count === 0 ? [] : [`${count} ${label}`]
+  const countTexts = Object.entries(outcomeWords).flatMap(([outcome, outcomeLabel]) => {
+    const taskCount = taskOutcomes.filter(taskOutcome => taskOutcome === outcome).length
+    return taskCount === 0 ? [] : [`${taskCount} ${outcomeLabel}`]
   })
-  const saw = counts.join(', ') || 'there were no tasks'
-  return { well: true, saw, wanted, ...(outcomes.includes('lost') && { warning: `tasks: ${saw}` }) }
+  const saw = countTexts.join(', ') || 'there were no tasks'
+  return { well: true, saw, wanted, ...(taskOutcomes.includes('lost') && { warning: `tasks: ${saw}` }) }
 }
 
 /** A task that was launched while its agent was away has never run, and has lost nothing. */
-const wasLostSince = (task: TaskRecord, seconds: number): boolean =>
-  getTaskOutcome(task) === 'lost' && task.startedAt !== undefined && (task.changedAt ?? 0) > seconds
+const wasLostSince = (task: TaskRecord, sinceSeconds: number): boolean =>
+  getTaskOutcome(task) === 'lost' && task.startedAt !== undefined && (task.changedAt ?? 0) > sinceSeconds
 
 /** Whoever overrides a gate about one agent's tasks has accepted the loss that it named, and is not asked again. */
 function listAgentsOfTaskCheck(check: CheckData | Check): readonly string[] {
@@ -140,7 +140,7 @@ function listAgentsOfTaskCheck(check: CheckData | Check): readonly string[] {
 type TasksByKey = Map<string, TaskRecord>
 
 const listMissing = ({ running }: PlannedAgent, knownTasks: TasksByKey | undefined): readonly string[] =>
-  running.flatMap(({ framework, ids }) => ids.filter(id => !knownTasks?.has(`${framework}/${id}`)))
+  running.flatMap(({ framework, ids }) => ids.filter(taskId => !knownTasks?.has(`${framework}/${taskId}`)))
 
 /**
  * Returns the tasks by the id of their agent. Asks a single agent itself, and the leader about many. Each forgets other
@@ -150,28 +150,28 @@ async function fetchRecords(
   ctx: ClusterContext,
   agents: readonly PlannedAgent[],
 ): Promise<ReadonlyMap<string, TasksByKey>> {
-  const records = new Map<string, TasksByKey>()
-  const add = (tasks: readonly TaskRecord[]): void => {
+  const tasksByAgentId = new Map<string, TasksByKey>()
+  const addTasks = (tasks: readonly TaskRecord[]): void => {
     for (const [agentId, agentTasks] of Map.groupBy(tasks, task => task.agentId)) {
       const newEntries = agentTasks.map(task => [`${task.framework.id}/${task.id}`, task] as const)
-      records.set(agentId, new Map([...newEntries, ...(records.get(agentId) ?? [])]))
+      tasksByAgentId.set(agentId, new Map([...newEntries, ...(tasksByAgentId.get(agentId) ?? [])]))
     }
   }
-  const queryLeader = async (): Promise<void> => add(await fetchTasksFromMaster(await getMesosLeaderClient(ctx)))
+  const queryLeader = async (): Promise<void> => addTasks(await fetchTasksFromMaster(await getMesosLeaderClient(ctx)))
   const queryAgent = async ({ node }: PlannedAgent): Promise<boolean> => {
     const agentState = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
-    add(agentState?.tasks.map(task => markLostInRecovery(task, agentState.startedAt)) ?? [])
+    addTasks(agentState?.tasks.map(task => markLostInRecovery(task, agentState.startedAt)) ?? [])
     return agentState !== undefined
   }
-  const listIncomplete = () => agents.filter(agent => listMissing(agent, records.get(agent.id)).length > 0)
+  const listIncompleteAgents = () => agents.filter(agent => listMissing(agent, tasksByAgentId.get(agent.id)).length > 0)
   const [firstAgent, ...otherAgents] = agents
   if (firstAgent && otherAgents.length === 0) {
-    if (!(await queryAgent(firstAgent)) || listIncomplete().length > 0) await queryLeader()
+    if (!(await queryAgent(firstAgent)) || listIncompleteAgents().length > 0) await queryLeader()
   } else {
     await queryLeader()
-    await mapParallel(listIncomplete(), maxParallelNodes, queryAgent)
+    await mapParallel(listIncompleteAgents(), maxParallelNodes, queryAgent)
   }
-  return records
+  return tasksByAgentId
 }
 
 /** An agent waits at most this long for its executors (MAX_EXECUTOR_REREGISTRATION_TIMEOUT). */

@@ -42,10 +42,10 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   const leaders = rows.filter(({ mode }) => isLeaderMode(mode))
   const followers = rows.filter(({ mode }) => mode === 'follower')
   const observers = rows.filter(({ name, mode }) => mode === 'observer' && (isObserver(ctx, name) || !knowsAllServers))
-  const voters = masters.filter(name => !isObserver(ctx, name)).length
-  const out = rows.filter(row => ![...leaders, ...followers, ...observers].includes(row))
-  const allOfThem = masters.length === 1 ? 'one server, standalone' : `one leader and ${voters - 1} followers`
-  const wanted = knowsAllServers ? allOfThem : 'every server in the quorum'
+  const voterCount = masters.filter(masterName => !isObserver(ctx, masterName)).length
+  const out = rows.filter(server => ![...leaders, ...followers, ...observers].includes(server))
+  const fullQuorumText = masters.length === 1 ? 'one server, standalone' : `one leader and ${voterCount - 1} followers`
+  const wanted = knowsAllServers ? fullQuorumText : 'every server in the quorum'
   const standaloneNames = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
   if (!knowsAllServers && standaloneNames.length > 0 && rows.length > 1) {
     const saw = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
@@ -68,9 +68,9 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
     message: `${name} ${isUnknown ? "can't be checked" : 'is not in the quorum'}${reason ? ` (${reason})` : ''}`,
   }))
   const problems = out.length > 0 ? [formatNodeProblems(nodeProblems)] : []
-  const mayLead =
+  const mayHaveUnseenLeader =
     leaders.length === 0 && (out.some(({ isUnknown }) => isUnknown) || (!knowsAllServers && out.length < rows.length))
-  if (leaders.length !== 1 && !mayLead) problems.push(`${leaders.length} leaders`)
+  if (leaders.length !== 1 && !mayHaveUnseenLeader) problems.push(`${leaders.length} leaders`)
   const down = out.filter(({ isUnknown }) => !isUnknown).map(({ name }) => name)
   const unasked = out.find(({ isUnknown }) => isUnknown)
   const remedy = unasked?.remedy ?? (unasked && down.length === 0 ? undefined : await suggestZookeeperFix(ctx, down))
@@ -80,15 +80,15 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
 
 export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ masters }, ctx) => {
   const wanted = `${masters.length} of ${masters.length} serving, one leader`
-  const [rows, rolling] = await queryNodesUntilOneAnswers(masters, async node => {
-    const service = createNodeServiceHttpClient(ctx, node, 'exhibitor')
+  const [servers, isRollingConfig] = await queryNodesUntilOneAnswers(masters, async node => {
+    const exhibitorClient = createNodeServiceHttpClient(ctx, node, 'exhibitor')
     // Ask in sequence, so that the same failure gives the same message each time.
-    const status = await fetchExhibitorStatus(service)
-    return [status, await isExhibitorRollInProgress(service)] as const
+    const exhibitorStatus = await fetchExhibitorStatus(exhibitorClient)
+    return [exhibitorStatus, await isExhibitorRollInProgress(exhibitorClient)] as const
   })
-  const servingRows = rows.filter(({ code }) => code === exhibitorServingCode)
-  const leaders = rows.filter(({ isLeader }) => isLeader).length
-  if (rolling) {
+  const servingServers = servers.filter(({ code }) => code === exhibitorServingCode)
+  const leaders = servers.filter(({ isLeader }) => isLeader).length
+  if (isRollingConfig) {
     return {
       well: false,
       saw: `${exhibitorEndpoint.label} is rolling out a configuration change`,
@@ -96,17 +96,17 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
       remedy: `wait until ${exhibitorEndpoint.label} is done`,
     }
   }
-  if (servingRows.length === masters.length && rows.length === masters.length && leaders === 1) {
-    const caveatText = rolling === undefined ? ' (password set: status only)' : ''
-    return { well: true, saw: `${servingRows.length} of ${masters.length} serving${caveatText}`, wanted }
+  if (servingServers.length === masters.length && servers.length === masters.length && leaders === 1) {
+    const caveatText = isRollingConfig === undefined ? ' (password set: status only)' : ''
+    return { well: true, saw: `${servingServers.length} of ${masters.length} serving${caveatText}`, wanted }
   }
   const directResults = await Promise.all(
-    rows
+    servers
       .filter(({ code }) => code !== exhibitorServingCode)
-      .map(async row => queryServerDirectly(ctx, findNodeName(ctx, row.hostname), row)),
+      .map(async server => queryServerDirectly(ctx, findNodeName(ctx, server.hostname), server)),
   )
   const details = [...directResults.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
-  if (rows.length !== masters.length) details.push(`${exhibitorEndpoint.label} knows ${rows.length} servers`)
+  if (servers.length !== masters.length) details.push(`${exhibitorEndpoint.label} knows ${servers.length} servers`)
   // Suggest a restart only for servers that are really down: it would start Exhibitor's one-minute delay over.
   const downNodes = directResults.filter(({ serves }) => !serves).map(({ node }) => node)
   const remedy =
@@ -115,7 +115,7 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
       : directResults[0] && `wait a minute: ${exhibitorEndpoint.label} looks again`
   return {
     well: false,
-    saw: `${servingRows.length} of ${masters.length} serving: ${details.join(', ')}`,
+    saw: `${servingServers.length} of ${masters.length} serving: ${details.join(', ')}`,
     wanted,
     ...(remedy && { remedy }),
   }
@@ -141,8 +141,8 @@ const findNodeName = ({ nodes }: Pick<ClusterContext, 'nodes'>, address: string)
 /** Passes if ZooKeeper has no quorum, and a member's files are readable. */
 export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {
   const wanted = 'no quorum, and a master whose files can be read'
-  const quorum = await probeQuorum(ctx)
-  if (quorum === 'serves') {
+  const quorumStatus = await probeQuorum(ctx)
+  if (quorumStatus === 'serves') {
     return {
       well: false,
       saw: 'ZooKeeper has a quorum again',
@@ -150,24 +150,24 @@ export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async 
       remedy: suggest`take a normal backup:  dcosctl backup`,
     }
   }
-  const isUnaskable = isTlsRefused(quorum)
+  const isUnaskable = isTlsRefused(quorumStatus)
   // Masters that are switched off are fine, but at least one server must be seen not to serve.
   if (
-    quorum !== 'none' &&
+    quorumStatus !== 'none' &&
     !isUnaskable &&
-    (quorum.errors.length === listMasterNames(ctx).length || !quorum.errors.every(isTransientOutage))
+    (quorumStatus.errors.length === listMasterNames(ctx).length || !quorumStatus.errors.every(isTransientOutage))
   ) {
-    const saw = `ZooKeeper can't be asked: ${[...new Set(quorum.errors.map(errorMessage))].join('; ')}`
+    const saw = `ZooKeeper can't be asked: ${[...new Set(quorumStatus.errors.map(errorMessage))].join('; ')}`
     return { well: false, unknown: true, saw, wanted, remedy: 'make a master reachable by SSH' }
   }
-  const members = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
-  const [bestMember] = members.filter(hasReadableMemberDisk)
+  const memberZxids = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
+  const [bestMember] = memberZxids.filter(hasReadableMemberDisk)
   if (bestMember)
     return {
       well: true,
       saw: `${isUnaskable ? 'no server can be asked' : 'no server that answers has a quorum'}; ${bestMember.name} has the newest data, up to ${formatHex(bestMember.lastZxid)}`,
       wanted,
     }
-  const saw = members.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')
+  const saw = memberZxids.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')
   return { well: false, saw, wanted, remedy: 'make a master reachable by SSH' }
 }

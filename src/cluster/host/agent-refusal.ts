@@ -26,6 +26,6 @@ const refusalPattern =
 export function parseRejectedAgentDiagnosis(output: string): RejectedAgentDiagnosis {
   const { value, values } = parseKeyValues(output)
   // Only these messages are passed on, and they hold no secret.
-  const { exit } = parseUnitJournal(values('journal'), Number(value('uptime')), text => text)
+  const { exit } = parseUnitJournal(values('journal'), Number(value('uptime')), journalText => journalText)
   return { id: value('id'), refusal: refusalPattern.exec(exit?.quote ?? '')?.[0], latestLink: value('latest') ?? '' }
 }

@@ -22,8 +22,8 @@ const versionNames = ['system', 'kernel', 'systemd', 'Docker', 'Java']
 /** Returns undefined if the output is not complete. */
 export function parseBootFacts(output: string): BootFacts | undefined {
   const { all, said } = parseKeyValues(output)
-  const listValues = (key: string): string[] => [
-    ...new Set(said.flatMap(([name, value]) => (name === key ? value : []))),
+  const listValues = (wantedKey: string): string[] => [
+    ...new Set(said.flatMap(([lineKey, value]) => (lineKey === wantedKey ? value : []))),
   ]
   const bootId = all.get('boot')
   if (!bootId || all.get('complete') !== 'yes') return undefined
@@ -32,10 +32,10 @@ export function parseBootFacts(output: string): BootFacts | undefined {
     ...(disabledUnits.length > 0 ? [`a boot would not start ${formatFullList(disabledUnits)}`] : []),
     ...listValues('problem'),
   ]
-  const versions = versionNames.map(name => [name, sanitizeHostVersion(all.get(name)?.trim() ?? '')] as const)
+  const versionEntries = versionNames.map(name => [name, sanitizeHostVersion(all.get(name)?.trim() ?? '')] as const)
   return {
     bootId,
-    versions: Object.fromEntries(versions.filter(([, version]) => version !== '')),
+    versions: Object.fromEntries(versionEntries.filter(([, version]) => version !== '')),
     needsReboot: all.has('needs-reboot') ? listValues('needs-reboot').includes('yes') : undefined,
     hasKafkaBroker: all.has('broker'),
     problem: problems.join(', and ') || undefined,
@@ -43,7 +43,7 @@ export function parseBootFacts(output: string): BootFacts | undefined {
 }
 
 /** Returns texts like `kernel 5.10.0 to 5.10.1`. */
-export const listVersionChanges = (before: HostVersions, after: HostVersions): readonly string[] =>
+export const listVersionChanges = (oldVersions: HostVersions, newVersions: HostVersions): readonly string[] =>
   versionNames
-    .filter(name => before[name] !== after[name])
-    .map(name => `${name} ${before[name] ?? 'none'} to ${after[name] ?? 'none'}`)
+    .filter(component => oldVersions[component] !== newVersions[component])
+    .map(component => `${component} ${oldVersions[component] ?? 'none'} to ${newVersions[component] ?? 'none'}`)

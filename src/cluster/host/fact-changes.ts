@@ -25,13 +25,13 @@ export function compareNodeFacts(
   factsAfter: readonly NodeFact[],
   { isPeer, hasSameKey }: CompareOptions,
 ): readonly FactChange[] {
-  const oldFacts = indexByName(factsBefore)
-  const newFacts = indexByName(factsAfter)
+  const oldFactsByName = indexByName(factsBefore)
+  const newFactsByName = indexByName(factsAfter)
   const isOtherRelease = findRelease(factsBefore) !== findRelease(factsAfter)
   const changes: FactChange[] = []
   for (const { kind, name, file } of indexByName([...factsBefore, ...factsAfter]).values()) {
-    const oldFact = oldFacts.get(name)
-    const newFact = newFacts.get(name)
+    const oldFact = oldFactsByName.get(name)
+    const newFact = newFactsByName.get(name)
     const presentFacts = [oldFact, newFact].filter(fact => fact !== undefined)
     if (oldFact?.value === newFact?.value) continue
     if (isPeer && presentFacts.some(({ isPerNode }) => isPerNode)) continue
@@ -39,12 +39,12 @@ export function compareNodeFacts(
     const isOfUpgrade = kind === 'release' || (isOtherRelease && presentFacts.every(({ isOfRelease }) => isOfRelease))
     const isOfStoppedService = (kind === 'limit' && presentFacts.length === 1) || (kind === 'listener' && !newFact)
     const isExpected = isOfUpgrade || isOfStoppedService
-    const values = { before: showValue(oldFact), after: showValue(newFact) }
-    changes.push({ kind, name, ...values, ...(file && { file }), ...(isExpected && { isExpected }) })
+    const shownValues = { before: showValue(oldFact), after: showValue(newFact) }
+    changes.push({ kind, name, ...shownValues, ...(file && { file }), ...(isExpected && { isExpected }) })
   }
-  const rank = ({ kind, isExpected }: FactChange) =>
+  const rankChange = ({ kind, isExpected }: FactChange) =>
     (isExpected ? nodeFactKinds.length : 0) + nodeFactKinds.indexOf(kind)
-  return changes.toSorted((a, b) => rank(a) - rank(b))
+  return changes.toSorted((a, b) => rankChange(a) - rankChange(b))
 }
 
 const indexByName = (facts: readonly NodeFact[]) => new Map(facts.map(fact => [fact.name, fact]))
@@ -55,17 +55,17 @@ const hidden = '***'
 
 const showValue = (fact: NodeFact | undefined): string | null => (fact?.isHidden ? hidden : (fact?.value ?? null))
 
-/** @param peer the node that `before` is of; undefined for an earlier record of the same node */
-export function describeFactChange({ name, before, after, file }: FactChange, peer: string | undefined): string {
+/** @param peerNode the node that `before` is of; undefined for an earlier record of the same node */
+export function describeFactChange({ name, before, after, file }: FactChange, peerNode: string | undefined): string {
   const fileText = file === undefined ? '' : ` (${file})`
   if (before === '' || after === '') {
-    if (peer === undefined) return `${after === '' ? 'new' : 'gone'}: ${name}`
-    return `${after === '' ? 'not' : 'only'} on ${peer}: ${name}`
+    if (peerNode === undefined) return `${after === '' ? 'new' : 'gone'}: ${name}`
+    return `${after === '' ? 'not' : 'only'} on ${peerNode}: ${name}`
   }
   if (before === hidden && after === hidden)
-    return `${name} ${peer === undefined ? 'has changed' : `differs from ${peer}`}${fileText}`
+    return `${name} ${peerNode === undefined ? 'has changed' : `differs from ${peerNode}`}${fileText}`
   const formatValue = (value: string | null) => (value === null ? 'none' : value === hidden ? 'set' : value)
-  return `${name}: ${formatValue(after)}, ${peer === undefined ? 'was' : `on ${peer}`} ${formatValue(before)}${fileText}`
+  return `${name}: ${formatValue(after)}, ${peerNode === undefined ? 'was' : `on ${peerNode}`} ${formatValue(before)}${fileText}`
 }
 
 /** Returns the command that deletes a new rule that blocks traffic, if the rule has only words that need no quotes. */

@@ -15,9 +15,9 @@ export const parseFirewallRules = (lines: readonly string[]): FirewallRules =>
   lines.at(-1) === 'COMMIT' ? lines.flatMap(parseRule) : []
 
 function parseRule(line: string): readonly Rule[] {
-  const [, chain, matches = '', jump, target] =
+  const [, chain, conditionsText = '', jumpFlag, target] =
     /^-A (\S+)(.*?)(?: -([jg]) (\S+).*)?$/.exec(line.slice(0, 2000).replaceAll(/"(\\.|[^"\\])*"/g, 'text')) ?? []
-  const conditions = [...matches.matchAll(/(! )?(-\S+)(?: ([^-!\s]\S*(?: [^-!\s]\S*)?))?/g)].map(
+  const conditions = [...conditionsText.matchAll(/(! )?(-\S+)(?: ([^-!\s]\S*(?: [^-!\s]\S*)?))?/g)].map(
     ([, negation, option = '', value = '']) => ({
       isNegated: negation !== undefined,
       option,
@@ -25,7 +25,7 @@ function parseRule(line: string): readonly Rule[] {
     }),
   )
   // Where a `goto` leads is not followed, so it may accept.
-  return chain === undefined ? [] : [{ chain, conditions, target: jump === 'g' ? 'ACCEPT' : target }]
+  return chain === undefined ? [] : [{ chain, conditions, target: jumpFlag === 'g' ? 'ACCEPT' : target }]
 }
 
 /** The first packet of a TCP connection between two hosts. */
@@ -51,12 +51,12 @@ type Fate = 'rejected' | 'may pass' | 'returns'
 function findFate(rules: FirewallRules, packet: Packet, follow: (chain: string) => Fate): Fate {
   let mayHaveReturned = false
   for (const { conditions, target } of rules) {
-    const matches = conditions.map(({ isNegated, option, value }) => {
+    const conditionResults = conditions.map(({ isNegated, option, value }) => {
       const isMet = isConditionMet(option, value, packet)
       return isMet === undefined ? undefined : isMet !== isNegated
     })
-    if (target === undefined || matches.includes(false)) continue
-    const isCertain = !matches.includes(undefined)
+    if (target === undefined || conditionResults.includes(false)) continue
+    const isCertain = !conditionResults.includes(undefined)
     if (target === 'RETURN' && isCertain) return 'returns'
     mayHaveReturned ||= target === 'RETURN'
     const fate = target === 'REJECT' ? 'rejected' : /^(ACCEPT|(NF)?QUEUE)$/.test(target) ? 'may pass' : follow(target)
@@ -88,8 +88,8 @@ function isConditionMet(option: string, value: string, { from, to, port }: Packe
       return value === 'FIN,SYN,RST,ACK SYN' || undefined
     case '--dport':
     case '--dports':
-      return value.split(',').some(range => {
-        const [firstPort, lastPort = firstPort] = range.split(':')
+      return value.split(',').some(portRange => {
+        const [firstPort, lastPort = firstPort] = portRange.split(':')
         return Number(firstPort) <= port && port <= Number(lastPort)
       })
     default:
@@ -98,9 +98,9 @@ function isConditionMet(option: string, value: string, { from, to, port }: Packe
 }
 
 function isInSubnet(address: string, subnet: string): boolean | undefined {
-  const [, network = '', bits] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(subnet) ?? []
+  const [, network = '', prefixLength] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(subnet) ?? []
   if (!isIPv4(network)) return undefined
-  const list = new BlockList()
-  list.addSubnet(network, Number(bits))
-  return list.check(address)
+  const subnetMatcher = new BlockList()
+  subnetMatcher.addSubnet(network, Number(prefixLength))
+  return subnetMatcher.check(address)
 }

@@ -65,28 +65,28 @@ export interface NodeDiagnostics {
  * Parses the script's output, and leaves out whatever the node could not report.
  * @param redact removes secrets from the lines of a log
  */
-export function parseNodeDiagnostics(output: string, redact: (text: string) => string): NodeDiagnostics {
+export function parseNodeDiagnostics(output: string, redact: (logText: string) => string): NodeDiagnostics {
   const keyValues = parseKeyValues(output)
-  const { said: lines, value } = keyValues
-  const namesBelow = (key: string) =>
-    lines.flatMap(([name]) => (name.startsWith(`${key} /`) ? [name.slice(key.length + 1)] : []))
+  const { said: outputEntries, value } = keyValues
+  const listPathsOf = (keyPrefix: string) =>
+    outputEntries.flatMap(([name]) => (name.startsWith(`${keyPrefix} /`) ? [name.slice(keyPrefix.length + 1)] : []))
   return {
     now: parsePositive(value('now')),
     ...(value('held') !== undefined && { isHeld: true }),
     ...(value('empty_log') !== undefined && { hasEmptyReplicatedLog: true }),
     rootFreeBytes: (parsePositive(value('room')) ?? 0) * 1024,
-    fullDisks: namesBelow('full').map(mount => ({
+    fullDisks: listPathsOf('full').map(mount => ({
       mount,
       ...(value(`full ${mount}`) === 'inodes' && { lacksInodes: true }),
       hasZookeeper: value(`zookeeper ${mount}`) !== undefined,
-      foreignFiles: lines.flatMap(([name, text]) => {
-        const [, bytes, owner, path] = (name === `foreign ${mount}` && /^(\d{1,15}) (\S+) (\/.*)$/.exec(text)) || []
+      foreignFiles: outputEntries.flatMap(([entryKey, text]) => {
+        const [, bytes, owner, path] = (entryKey === `foreign ${mount}` && /^(\d{1,15}) (\S+) (\/.*)$/.exec(text)) || []
         return owner && path ? [{ path, owner, bytes: Number(bytes) }] : []
       }),
     })),
     units: diagnosedServices.flatMap(service => parseUnitEvidence(service, keyValues, redact) ?? []),
     failingUnits: parseFailingUnits(keyValues, parsePositive(value('uptime')) ?? 0, redact),
-    certificates: namesBelow('certificate').flatMap(path => {
+    certificates: listPathsOf('certificate').flatMap(path => {
       const expiresAt = parseCertificateBundle(value(`certificate ${path}`) ?? '')
         .map(certificate => certificate.expiresAt.toISOString())
         .toSorted()
@@ -101,41 +101,41 @@ const parsePositive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.t
 function parseUnitEvidence(
   service: DiagnosedServiceName,
   { value, values }: KeyValues,
-  redact: (text: string) => string,
+  redact: (logText: string) => string,
 ): SystemdUnitDiagnostics | undefined {
-  const [, ownPort, unit] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(value(`service ${service}`) ?? '') ?? []
-  const property = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${service}`) ?? '')?.[1]
+  const [, servicePort, unit] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(value(`service ${service}`) ?? '') ?? []
+  const getUnitProperty = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${service}`) ?? '')?.[1]
   const uptime = parsePositive(value('uptime'))
-  const secondsSince = (name: string): number | undefined => {
-    const timestamp = parsePositive(property(`${name}TimestampMonotonic`))
+  const getSecondsSince = (eventName: string): number | undefined => {
+    const timestamp = parsePositive(getUnitProperty(`${eventName}TimestampMonotonic`))
     return uptime === undefined || timestamp === undefined ? undefined : Math.max(0, uptime - timestamp / 1e6)
   }
   const isListening = value(`listens ${service}`) !== undefined
-  const state = unit === undefined ? (isListening ? 'active' : 'inactive') : property('ActiveState')
-  if (ownPort === undefined || state === undefined) return undefined
+  const activeState = unit === undefined ? (isListening ? 'active' : 'inactive') : getUnitProperty('ActiveState')
+  if (servicePort === undefined || activeState === undefined) return undefined
 
   const { exit, recentError } = parseUnitJournal(values(`journal ${service}`), uptime ?? 0, redact)
-  const [, port, pid, name] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${service}`) ?? '') ?? []
+  const [, takenPort, pid, name] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${service}`) ?? '') ?? []
   const [found, wanted] = service === 'zookeeper' ? [value('owner'), value('user')] : []
-  const isStopped = state === 'inactive' || state === 'failed'
-  const isRestarting = /^(auto-restart|start-pre)/.test(property('SubState') ?? '')
+  const isStopped = activeState === 'inactive' || activeState === 'failed'
+  const isRestarting = /^(auto-restart|start-pre)/.test(getUnitProperty('SubState') ?? '')
   return {
     service,
     unit,
     state: isStopped ? 'stopped' : value(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
-    seconds: secondsSince(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
+    seconds: getSecondsSince(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
     log: exit ? exit.quote : isListening || isStopped ? undefined : recentError,
     exit,
-    closedPort: isListening ? undefined : Number(ownPort),
-    takenBy: name ? { port: Number(port), pid: Number(pid), name } : undefined,
+    closedPort: isListening ? undefined : Number(servicePort),
+    takenBy: name ? { port: Number(takenPort), pid: Number(pid), name } : undefined,
     owners: found && wanted ? { found, wanted, folders: [...new Set(values('folder'))] } : undefined,
   }
 }
 
 /** @param skipsServices leaves out ZooKeeper, Mesos and Marathon, which take most of the script's time */
-export const buildNodeDiagnosticsScript = (layout: ScriptVariables, skipsServices = false): string =>
+export const buildNodeDiagnosticsScript = (serviceLayout: ScriptVariables, skipsServices = false): string =>
   withVariables(readScript(import.meta, 'scripts/diagnostics.sh'), {
-    ...layout,
+    ...serviceLayout,
     ...journalVariables,
     skipsServices: skipsServices ? 'yes' : '',
     youngSeconds: exitWindowSeconds,

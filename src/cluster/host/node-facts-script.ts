@@ -24,9 +24,9 @@ const packages = [
   'openjdk-8-jre-headless openjdk-11-jre-headless openjdk-17-jre-headless openjdk-21-jre-headless',
 ].join(' ')
 
-export const buildNodeFactsScript = (layout: ScriptVariables): string =>
+export const buildNodeFactsScript = (serviceLayout: ScriptVariables): string =>
   withVariables(readScript(import.meta, 'scripts/node-facts.sh'), {
-    ...layout,
+    ...serviceLayout,
     valueFiles: Object.keys(valueFiles).join(' '),
     versionFile: dcosVersionFile,
     detectIp: detectIpFile,

@@ -52,108 +52,108 @@ const maxTextLength = 300
 
 /**
  * Returns undefined if the output was cut short.
- * @param address the node's own, which is replaced so that peers can be compared
- * @param hide returns the HMAC of a value
+ * @param nodeAddress the node's own, which is replaced so that peers can be compared
+ * @param hashValue returns the HMAC of a value
  */
 export function parseNodeFacts(
   output: string,
-  address: string,
-  hide: (value: string) => string,
+  nodeAddress: string,
+  hashValue: (value: string) => string,
 ): NodeFacts | undefined {
-  const addressPattern = new RegExp(`(?<![\\d.])${address.replaceAll('.', '\\.')}(?![\\d.])`, 'g')
-  const lines = parseKeyValues(output)
-  const { value } = lines
+  const addressPattern = new RegExp(`(?<![\\d.])${nodeAddress.replaceAll('.', '\\.')}(?![\\d.])`, 'g')
+  const keyValues = parseKeyValues(output)
+  const { value } = keyValues
   if (value('complete') === undefined) return undefined
-  const services = lines.values('service').map(text => text.split(' '))
-  const limits = parseLimits(lines)
+  const serviceRows = keyValues.values('service').map(serviceLine => serviceLine.split(' '))
+  const limitFacts = parseLimits(keyValues)
   const rawFacts = [
-    ...parseFirewall(lines),
-    ...parseFolders(lines),
-    ...limits,
-    ...parseUnitFiles(lines),
-    ...parseZookeeperSettings(lines),
-    ...parseSystem(lines),
-    ...[...parseDetectedAddress(lines), ...parseListeners(lines, services)].map(fact => ({
+    ...parseFirewall(keyValues),
+    ...parseFolders(keyValues),
+    ...limitFacts,
+    ...parseUnitFiles(keyValues),
+    ...parseZookeeperSettings(keyValues),
+    ...parseSystem(keyValues),
+    ...[...parseDetectedAddress(keyValues), ...parseListeners(keyValues, serviceRows)].map(fact => ({
       ...fact,
       value: fact.value.replace(addressPattern, 'its address'),
     })),
   ]
   const sanitize = (text: string) => redactSecrets(text.slice(0, 4 * maxTextLength), []).text.slice(0, maxTextLength)
-  const facts = rawFacts.map(({ name, value, ...fact }): NodeFact => {
+  const sanitizedFacts = rawFacts.map(({ name, value, ...fact }): NodeFact => {
     const isPerNode = fact.isPerNode || (!name.startsWith('server.') && value.search(addressPattern) >= 0)
     return {
       ...fact,
       name: sanitize(name),
-      value: fact.isHidden ? hide(value) : sanitize(value),
+      value: fact.isHidden ? hashValue(value) : sanitize(value),
       ...(isPerNode && { isPerNode: true }),
     }
   })
   return {
     // The last value wins, as in systemd.
-    facts: [...new Map(facts.map(fact => [fact.name, fact])).values()],
+    facts: [...new Map(sanitizedFacts.map(fact => [fact.name, fact])).values()],
     isHealthy:
-      services.length > 0 &&
-      services.every(([, , openFiles]) => openFiles !== undefined) &&
-      lines.values('unit').every(text => text.endsWith(' active')) &&
-      !limits.some(limit => limit.value === usedUp),
-    services: services.map(([service]) => service).join(' '),
+      serviceRows.length > 0 &&
+      serviceRows.every(([, , openFileCount]) => openFileCount !== undefined) &&
+      keyValues.values('unit').every(unitLine => unitLine.endsWith(' active')) &&
+      !limitFacts.some(limitFact => limitFact.value === usedUp),
+    services: serviceRows.map(([service]) => service).join(' '),
   }
 }
 
 export const iptablesRulePrefix = 'iptables '
 
-function parseFirewall(lines: KeyValues): readonly NodeFact[] {
-  const iptablesRules = lines.values('iptables').map(text => {
-    const rule = text.replace(/ :(\w+) (\w+) \[.*/, ' -P $1 $2')
+function parseFirewall(keyValues: KeyValues): readonly NodeFact[] {
+  const iptablesRules = keyValues.values('iptables').map(iptablesLine => {
+    const rule = iptablesLine.replace(/ :(\w+) (\w+) \[.*/, ' -P $1 $2')
     return `${iptablesRulePrefix}${`-t ${rule}`.replace(/^-t filter /, '')}`
   })
-  return [...iptablesRules, ...lines.values('nft').map(rule => `nft ${rule}`)].map(name => ({
+  return [...iptablesRules, ...keyValues.values('nft').map(rule => `nft ${rule}`)].map(name => ({
     kind: 'firewall',
     name,
     value: '',
   }))
 }
 
-function parseFolders(lines: KeyValues): readonly NodeFact[] {
-  const splitValues = (key: string) => lines.values(key).map(text => text.split('/|'))
-  const mounts = splitValues('mount').map(([folder, mount = '']): NodeFact => {
-    const isReadOnly = lines.values('read-only').includes(`${folder}/`)
+function parseFolders(keyValues: KeyValues): readonly NodeFact[] {
+  const splitValues = (key: string) => keyValues.values(key).map(line => line.split('/|'))
+  const mountFacts = splitValues('mount').map(([folder, mount = '']): NodeFact => {
+    const isReadOnly = keyValues.values('read-only').includes(`${folder}/`)
     return { kind: 'mount', name: `mount of ${folder}`, value: isReadOnly ? `${mount}, read-only` : mount }
   })
   const owners = [...Map.groupBy(splitValues('owner'), ([folder]) => folder)].flatMap(([folder, rows]): NodeFact[] => {
-    const entries = rows.map(([, text = '']) => text.split(' '))
-    const users = [...new Set(entries.map(([user]) => user))].toSorted().join(' and ')
-    const [, mode = ''] = entries.find(([, , depth]) => depth === '0') ?? []
-    const isLocked = entries.some(([, mode = '']) => (Number.parseInt(mode, 8) & 0o600) !== 0o600)
+    const fileStats = rows.map(([, statText = '']) => statText.split(' '))
+    const ownersText = [...new Set(fileStats.map(([owner]) => owner))].toSorted().join(' and ')
+    const [, folderMode = ''] = fileStats.find(([, , depth]) => depth === '0') ?? []
+    const hasUnwritableFiles = fileStats.some(([, fileMode = '']) => (Number.parseInt(fileMode, 8) & 0o600) !== 0o600)
     return [
-      { kind: 'owner', name: `owners in ${folder}`, value: users },
+      { kind: 'owner', name: `owners in ${folder}`, value: ownersText },
       {
         kind: 'owner',
         name: `mode of ${folder}`,
-        value: isLocked ? `${mode}, with files that are not writable` : mode,
+        value: hasUnwritableFiles ? `${folderMode}, with files that are not writable` : folderMode,
       },
     ]
   })
-  return [...mounts, ...owners]
+  return [...mountFacts, ...owners]
 }
 
 const usedUp = 'used up'
 
-function parseLimits(lines: KeyValues): readonly NodeFact[] {
-  let service = ''
-  let openFiles = 0
-  return lines.said.flatMap(([key, text]): NodeFact[] => {
-    if (key === 'service') {
-      const [name = '', , count] = text.split(' ')
-      ;[service, openFiles] = [name, Number(count)]
+function parseLimits(keyValues: KeyValues): readonly NodeFact[] {
+  let currentService = ''
+  let openFileCount = 0
+  return keyValues.said.flatMap(([lineKey, lineValue]): NodeFact[] => {
+    if (lineKey === 'service') {
+      const [serviceName = '', , openFilesText] = lineValue.split(' ')
+      ;[currentService, openFileCount] = [serviceName, Number(openFilesText)]
     }
     const [, resource, softLimit] =
-      (key === 'limit' && /^Max (open files|processes|file size|address space) +(\w+)/.exec(text)) || []
+      (lineKey === 'limit' && /^Max (open files|processes|file size|address space) +(\w+)/.exec(lineValue)) || []
     if (softLimit === undefined) return []
-    const limit: NodeFact = { kind: 'limit', name: `limit of ${resource} for ${service}`, value: softLimit }
-    if (resource !== 'open files') return [limit]
-    const value = openFiles >= 0.95 * Number(softLimit) ? usedUp : 'available'
-    return [{ kind: 'limit', name: `file descriptors of ${service}`, value }, limit]
+    const limitFact: NodeFact = { kind: 'limit', name: `limit of ${resource} for ${currentService}`, value: softLimit }
+    if (resource !== 'open files') return [limitFact]
+    const value = openFileCount >= 0.95 * Number(softLimit) ? usedUp : 'available'
+    return [{ kind: 'limit', name: `file descriptors of ${currentService}`, value }, limitFact]
   })
 }
 
@@ -170,44 +170,44 @@ const toSetting = (name: string, value: string, isHarmless: boolean): NodeFact =
   ...(!isHarmless && { isHidden: true }),
 })
 
-function parseUnitFiles(lines: KeyValues): readonly NodeFact[] {
+function parseUnitFiles(keyValues: KeyValues): readonly NodeFact[] {
   const facts: NodeFact[] = []
   const settings = new Map<string, string>()
-  let unit = ''
+  let currentUnit = ''
   let file = ''
-  for (const [key, text] of lines.said) {
-    if (key === 'unit') unit = text.replace(/(\.service)? .*/s, '').slice(0, maxTextLength)
-    if (key === 'file') file = text.slice(0, maxTextLength)
+  for (const [lineKey, text] of keyValues.said) {
+    if (lineKey === 'unit') currentUnit = text.replace(/(\.service)? .*/s, '').slice(0, maxTextLength)
+    if (lineKey === 'file') file = text.slice(0, maxTextLength)
     const isOfRelease =
-      file.startsWith(`${dcosInstallDir}/`) || (unit.startsWith(dcosUnitPrefix) && file.endsWith('.service'))
+      file.startsWith(`${dcosInstallDir}/`) || (currentUnit.startsWith(dcosUnitPrefix) && file.endsWith('.service'))
     const origin = { file, ...(isOfRelease && ({ isOfRelease } as const)) }
-    const isInline = key === 'setting' && text.startsWith('Environment=')
+    const isInline = lineKey === 'setting' && text.startsWith('Environment=')
     const words = isInline ? (text.slice('Environment='.length).match(/"[^"]*"|(?:[^\s"]|"[^"]*")+/g) ?? []) : [text]
-    const assignments = words.flatMap(word => parseAssignment(word.replace(/^"(.*)"$/s, '$1')))
-    for (const [name, value] of assignments) {
-      const fullName = `${name} of ${unit}`
-      if (isInline || key === 'variable') {
+    const assignments = words.flatMap(assignmentText => parseAssignment(assignmentText.replace(/^"(.*)"$/s, '$1')))
+    for (const [name, settingValue] of assignments) {
+      const factName = `${name} of ${currentUnit}`
+      if (isInline || lineKey === 'variable') {
         const isPerNode = /RESOURCES|ATTRIBUTES|DOMAIN|HOSTNAME/.test(name)
         facts.push({
-          ...toSetting(fullName, value, harmlessVariables.test(name)),
+          ...toSetting(factName, settingValue, harmlessVariables.test(name)),
           ...origin,
           ...(isPerNode && { isPerNode }),
         })
-      } else if (key === 'setting') {
+      } else if (lineKey === 'setting') {
         // Some settings add up, such as ExecStartPre.
-        settings.set(fullName, [settings.get(fullName) ?? [], value].flat().join(', then '))
-        facts.push({ ...toSetting(fullName, settings.get(fullName) ?? '', harmlessUnitSettings.test(name)), ...origin })
+        settings.set(factName, [settings.get(factName) ?? [], settingValue].flat().join(', then '))
+        facts.push({ ...toSetting(factName, settings.get(factName) ?? '', harmlessUnitSettings.test(name)), ...origin })
       }
     }
   }
   return facts
 }
 
-const parseZookeeperSettings = (lines: KeyValues): readonly NodeFact[] => [
-  ...lines
+const parseZookeeperSettings = (keyValues: KeyValues): readonly NodeFact[] => [
+  ...keyValues
     .values('myid')
-    .map((value): NodeFact => ({ kind: 'setting', name: 'myid', value: value || 'missing', isPerNode: true })),
-  ...lines
+    .map((myid): NodeFact => ({ kind: 'setting', name: 'myid', value: myid || 'missing', isPerNode: true })),
+  ...keyValues
     .values('zoo')
     .flatMap(parseAssignment)
     // The name of the dynamic file has the number of the last change.
@@ -218,80 +218,80 @@ const parseZookeeperSettings = (lines: KeyValues): readonly NodeFact[] => [
 /** Services that come and go on a healthy node. Those of DC/OS include timers' jobs. */
 const passingServicePattern = /@|^(dcos|run-|systemd-|packagekit|polkit|fwupd|apt-|dnf-|man-db|logrotate)/
 
-function parseSystem(lines: KeyValues): readonly NodeFact[] {
-  const rows = lines.values('line').map(text => text.split(/:(.*)/s))
+function parseSystem(keyValues: KeyValues): readonly NodeFact[] {
+  const fileLines = keyValues.values('line').map(prefixedLine => prefixedLine.split(/:(.*)/s))
   const linesOf = (path: string) =>
-    rows.flatMap(([name, text = '']) => (name === path ? [text.replaceAll(/\s+/g, ' ')] : []))
+    fileLines.flatMap(([filePath, line = '']) => (filePath === path ? [line.replaceAll(/\s+/g, ' ')] : []))
   const osName = linesOf('/etc/os-release')
     .flatMap(parseAssignment)
-    .find(([name]) => name === 'PRETTY_NAME')?.[1]
-  const servers = linesOf('/etc/resolv.conf').flatMap(line => /^nameserver (\S+)/.exec(line)?.[1] ?? [])
-  const release = parseDcosVersionFile(linesOf(`/${dcosVersionFile}`).join(''))
-  const watchedUnits = lines.values('unit').map(text => text.split(' ')[0])
+    .find(([variableName]) => variableName === 'PRETTY_NAME')?.[1]
+  const nameServers = linesOf('/etc/resolv.conf').flatMap(line => /^nameserver (\S+)/.exec(line)?.[1] ?? [])
+  const dcosVersion = parseDcosVersionFile(linesOf(`/${dcosVersionFile}`).join(''))
+  const watchedUnits = keyValues.values('unit').map(unitLine => unitLine.split(' ')[0])
   const factGroups: readonly (NodeFact | readonly NodeFact[])[] = [
-    { kind: 'network', name: 'name servers', value: servers.toSorted().join(' ') || 'none' },
+    { kind: 'network', name: 'name servers', value: nameServers.toSorted().join(' ') || 'none' },
     { kind: 'network', name: '/etc/hosts', value: linesOf('/etc/hosts').join('\n'), isHidden: true, isPerNode: true },
     osName ? { kind: 'system', name: 'operating system', value: osName } : [],
-    release ? { kind: 'release', name: 'DC/OS', value: release } : [],
-    ...rows.map(([path = '', text = '']): readonly NodeFact[] => {
-      const [, device] = /^\/sys\/class\/net\/(.*)\/mtu$/.exec(path) ?? []
-      if (device) return [{ kind: 'network', name: `MTU of ${device}`, value: text }]
+    dcosVersion ? { kind: 'release', name: 'DC/OS', value: dcosVersion } : [],
+    ...fileLines.map(([path = '', fileLine = '']): readonly NodeFact[] => {
+      const [, networkInterface] = /^\/sys\/class\/net\/(.*)\/mtu$/.exec(path) ?? []
+      if (networkInterface) return [{ kind: 'network', name: `MTU of ${networkInterface}`, value: fileLine }]
       const name = Object.hasOwn(valueFiles, path) ? valueFiles[path] : undefined
       const isPerNode = /hostname|file-max|conntrack/.test(path)
       return name
-        ? [{ kind: 'system', name, value: text.replaceAll(/\s+/g, ' '), ...(isPerNode && { isPerNode }) }]
+        ? [{ kind: 'system', name, value: fileLine.replaceAll(/\s+/g, ' '), ...(isPerNode && { isPerNode }) }]
         : []
     }),
-    ...lines.values('route').map((text): NodeFact => {
-      const isPerNode = text.startsWith('default')
+    ...keyValues.values('route').map((routeLine): NodeFact => {
+      const isPerNode = routeLine.startsWith('default')
       return {
         kind: 'network',
-        name: `route ${text.replace(/ (proto|src|metric) .*/, '')}`,
+        name: `route ${routeLine.replace(/ (proto|src|metric) .*/, '')}`,
         value: '',
         ...(isPerNode && { isPerNode }),
       }
     }),
-    ...lines.values('package').map((text): readonly NodeFact[] => {
-      const [name, value] = text.split(' ')
-      return value ? [{ kind: 'package', name: `package ${name}`, value }] : []
+    ...keyValues.values('package').map((packageLine): readonly NodeFact[] => {
+      const [packageName, value] = packageLine.split(' ')
+      return value ? [{ kind: 'package', name: `package ${packageName}`, value }] : []
     }),
-    ...lines.values('program').map((text): NodeFact => {
-      const [name, value = 'missing'] = text.split(' ')
-      return { kind: 'package', name: `program ${name}`, value }
+    ...keyValues.values('program').map((programLine): NodeFact => {
+      const [programName, value = 'missing'] = programLine.split(' ')
+      return { kind: 'package', name: `program ${programName}`, value }
     }),
-    ...lines
+    ...keyValues
       .values('failed')
-      .filter(unit => !passingServicePattern.test(unit) && !watchedUnits.includes(unit))
-      .map((unit): NodeFact => ({ kind: 'system', name: `${unit} has failed`, value: '' })),
-    ...lines
+      .filter(failedUnit => !passingServicePattern.test(failedUnit) && !watchedUnits.includes(failedUnit))
+      .map((failedUnit): NodeFact => ({ kind: 'system', name: `${failedUnit} has failed`, value: '' })),
+    ...keyValues
       .values('running')
       .filter(unit => unit.endsWith('.service') && !passingServicePattern.test(unit) && !watchedUnits.includes(unit))
-      .map((unit): NodeFact => ({ kind: 'service', name: `running ${unit}`, value: '' })),
+      .map((runningUnit): NodeFact => ({ kind: 'service', name: `running ${runningUnit}`, value: '' })),
   ]
   return factGroups.flat()
 }
 
-const parseDetectedAddress = (lines: KeyValues): readonly NodeFact[] =>
-  lines.values('detect_ip').map(value => ({
+const parseDetectedAddress = (keyValues: KeyValues): readonly NodeFact[] =>
+  keyValues.values('detect_ip').map(detectedAddress => ({
     kind: 'network',
     name: 'output of detect_ip',
-    value: value || 'nothing',
+    value: detectedAddress || 'nothing',
   }))
 
 /** Leaves out ports that change on a healthy node: ephemeral ones, those of tasks, and the port of ZooKeeper's leader. */
-function parseListeners(lines: KeyValues, services: readonly (readonly string[])[]): readonly NodeFact[] {
-  const hasTasks = services.some(([service = '']) => /agent/i.test(service))
-  const isStable = (port: string) =>
-    services.some(([, servicePort]) => servicePort === port) ||
-    (Number(port) < (hasTasks ? 1025 : 32768) && port !== '2888')
-  const sockets = lines.values('listener').flatMap(text => {
-    const [, address, port] = /^(.*):(\d{1,5})$/.exec(text.split(/ +/)[3] ?? '') ?? []
-    const program = /\(\("([^"]{1,20})"/.exec(text)?.[1] ?? 'the kernel'
-    return port && isStable(port) ? [{ port, text: `${program} at ${address}` }] : []
+function parseListeners(keyValues: KeyValues, serviceRows: readonly (readonly string[])[]): readonly NodeFact[] {
+  const isAgent = serviceRows.some(([service = '']) => /agent/i.test(service))
+  const isStablePort = (port: string) =>
+    serviceRows.some(([, servicePort]) => servicePort === port) ||
+    (Number(port) < (isAgent ? 1025 : 32768) && port !== '2888')
+  const sockets = keyValues.values('listener').flatMap(socketLine => {
+    const [, address, port] = /^(.*):(\d{1,5})$/.exec(socketLine.split(/ +/)[3] ?? '') ?? []
+    const program = /\(\("([^"]{1,20})"/.exec(socketLine)?.[1] ?? 'the kernel'
+    return port && isStablePort(port) ? [{ port, text: `${program} at ${address}` }] : []
   })
-  return [...Map.groupBy(sockets, ({ port }) => port)].map(([port, group]) => ({
+  return [...Map.groupBy(sockets, ({ port }) => port)].map(([port, portSockets]) => ({
     kind: 'listener',
     name: `port ${port}`,
-    value: [...new Set(group.map(({ text }) => text))].toSorted().join(', '),
+    value: [...new Set(portSockets.map(({ text }) => text))].toSorted().join(', '),
   }))
 }

@@ -42,16 +42,16 @@ export interface HostNetwork {
 /** Parses the output of the functions of scripts/ports.sh. */
 export function parseHostNetwork(address: string, output: string): HostNetwork {
   const { values } = parseKeyValues(output)
-  const lastWords = new Map(
+  const messageByTarget = new Map(
     [...output.matchAll(/^(?:bash: (?:line \d+: )?)?\/dev\/tcp\/(\S+): (.+)$/gm)].map(([, at, words]) => [at, words]),
   )
   return {
     address,
-    openPorts: new Set(values('listening').map(port => Number.parseInt(port, 16))),
+    openPorts: new Set(values('listening').map(hexPort => Number.parseInt(hexPort, 16))),
     firewall: parseFirewallRules(values('rule')),
     getOutcome({ host, port }) {
-      const message = lastWords.get(`${host}/${port}`) ?? ''
-      return message === 'open' ? message : failuresByMessage.get(message)
+      const probeMessage = messageByTarget.get(`${host}/${port}`) ?? ''
+      return probeMessage === 'open' ? probeMessage : failuresByMessage.get(probeMessage)
     },
   }
 }

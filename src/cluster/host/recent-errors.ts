@@ -36,14 +36,14 @@ export function parseRecentErrors(
   healthySecondsAgo: number,
   redact: (text: string) => string,
 ): readonly RecentError[] {
-  const entries = parseKeyValues(output).said.flatMap(([key, value]) => {
-    const [, firstSecondsAgo, count, program, text] =
-      (key === 'error' && /^(-?\d{1,12}) (\d{1,9}) ([^\s[:]{1,40})(?:\[\d{1,9}\])?: (.+)$/s.exec(value)) || []
+  const newErrors = parseKeyValues(output).said.flatMap(([lineKey, lineValue]) => {
+    const [, firstSecondsAgo, repeatCount, program, text] =
+      (lineKey === 'error' && /^(-?\d{1,12}) (\d{1,9}) ([^\s[:]{1,40})(?:\[\d{1,9}\])?: (.+)$/s.exec(lineValue)) || []
     if (program === undefined || text === undefined || Number(firstSecondsAgo) > healthySecondsAgo) return []
-    const isKnown = knownFaultPatterns.some(pattern => new RegExp(pattern).test(text))
-    return [{ program, text, count: Number(count), isKnown }]
+    const isKnown = knownFaultPatterns.some(faultPattern => new RegExp(faultPattern).test(text))
+    return [{ program, text, count: Number(repeatCount), isKnown }]
   })
-  return entries
+  return newErrors
     .toSorted((a, b) => Number(b.isKnown) - Number(a.isKnown) || b.count - a.count)
     .slice(0, 10)
     .map(({ program, text, count }) => ({ program, count, quote: toQuote([redact(text)], maxQuoteLength) }))

@@ -55,33 +55,33 @@ export function parseUnitJournal(
   uptimeSeconds: number,
   redact: (text: string) => string,
 ): UnitJournal {
-  const attempts = splitIntoAttempts(withoutProbes(lines.toReversed().flatMap(parseEntry)))
-  const currentAttempt = attempts.at(-1)
-  const toTexts = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
-  const recentLines = currentAttempt && !currentAttempt.end ? currentAttempt.lines : []
-  const texts = recentLines.some(({ uptime }) => uptimeSeconds - uptime < errorWindowSeconds)
-    ? toTexts(recentLines.filter(({ uptime }) => uptimeSeconds - uptime < errorWindowSeconds))
+  const startAttempts = splitIntoAttempts(withoutProbes(lines.toReversed().flatMap(parseEntry)))
+  const currentAttempt = startAttempts.at(-1)
+  const toRedactedLines = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
+  const currentEntries = currentAttempt && !currentAttempt.end ? currentAttempt.lines : []
+  const recentTexts = currentEntries.some(({ uptime }) => uptimeSeconds - uptime < errorWindowSeconds)
+    ? toRedactedLines(currentEntries.filter(({ uptime }) => uptimeSeconds - uptime < errorWindowSeconds))
     : []
-  const errorLine = findKnownFault(texts) ?? texts.findLast(text => anyErrorPattern.test(text))
-  const failed = listRelevantFailures(attempts, uptimeSeconds)
+  const errorLine = findKnownFault(recentTexts) ?? recentTexts.findLast(logLine => anyErrorPattern.test(logLine))
+  const failed = listRelevantFailures(startAttempts, uptimeSeconds)
   const last = failed.at(-1)
   const waitedSeconds = last?.end?.isBeforeMain ? uptimeSeconds - (failed[0]?.startedAt ?? 0) : Number.POSITIVE_INFINITY
   return {
-    recentError: errorLine && toQuote(withRootException(errorLine, texts)),
+    recentError: errorLine && toQuote(withRootException(errorLine, recentTexts)),
     exit: last?.end && {
       exitText: last.end.exitText,
       secondsAgo: Math.max(0, uptimeSeconds - last.end.uptime),
       count: failed.length,
       mayBeWaiting: waitedSeconds < maxWaitingSeconds,
-      isWaitingAtBoot: waitedSeconds < maxWaitingAtBootSeconds && failed[0] === attempts[0],
-      quote: quoteLastWords(toTexts(last.lines)),
+      isWaitingAtBoot: waitedSeconds < maxWaitingAtBootSeconds && failed[0] === startAttempts[0],
+      quote: quoteLastWords(toRedactedLines(last.lines)),
     },
   }
 }
 
 function parseEntry(line: string): readonly Entry[] {
-  const [, timestamp, source, text] = /^\[ *(\d{1,12}\.\d{1,9})\] \S{1,255} (\S{1,255}): (.*)$/s.exec(line) ?? []
-  return text === undefined ? [] : [{ uptime: Number(timestamp), isSystemd: source === 'systemd[1]', text }]
+  const [, uptimeText, program, text] = /^\[ *(\d{1,12}\.\d{1,9})\] \S{1,255} (\S{1,255}): (.*)$/s.exec(line) ?? []
+  return text === undefined ? [] : [{ uptime: Number(uptimeText), isSystemd: program === 'systemd[1]', text }]
 }
 
 function withoutProbes(entries: readonly Entry[]): readonly Entry[] {
@@ -98,8 +98,8 @@ function splitIntoAttempts(entries: readonly Entry[]): readonly Attempt[] {
   for (const entry of entries) {
     const { uptime, isSystemd, text } = entry
     let attempt = attempts.at(-1)
-    const isOver = attempt?.end !== undefined || attempt?.isStoppedOnPurpose
-    if (!attempt || (isOver && isSystemd && /^(Starting|Started|Dependency failed) /.test(text))) {
+    const isAttemptOver = attempt?.end !== undefined || attempt?.isStoppedOnPurpose
+    if (!attempt || (isAttemptOver && isSystemd && /^(Starting|Started|Dependency failed) /.test(text))) {
       attempt = { startedAt: uptime, lines: [] }
       attempts.push(attempt)
     }
@@ -108,25 +108,25 @@ function splitIntoAttempts(entries: readonly Entry[]): readonly Attempt[] {
       // systemd also logs these when it restarts a unit by itself, but then the end is known already.
       if (!attempt.end) attempt.isStoppedOnPurpose = true
     } else if (!attempt.isStoppedOnPurpose) {
-      const end = parseEnd(text)
-      if (end) attempt.end ??= { uptime, ...end }
+      const processEnd = parseEnd(text)
+      if (processEnd) attempt.end ??= { uptime, ...processEnd }
     }
   }
   return attempts
 }
 
 function parseEnd(text: string): Omit<NonNullable<Attempt['end']>, 'uptime'> | undefined {
-  const [, processKind, code, status, name] =
+  const [, processKind, exitKind, exitStatus, signalName] =
     /: (main|control) process exited, code=(\w{1,9}),? status=(\d{1,3})(?:\/(\w{1,20}))?/i.exec(text) ?? []
   if (processKind) {
-    const exitText = code === 'exited' ? `exit ${status}` : `signal ${name ?? status}`
+    const exitText = exitKind === 'exited' ? `exit ${exitStatus}` : `signal ${signalName ?? exitStatus}`
     return { exitText, isBeforeMain: processKind.toLowerCase() === 'control' }
   }
   if (/killed by the OOM killer/.test(text)) return { exitText: 'out of memory', isBeforeMain: false }
   if (text.startsWith('Dependency failed ')) return { exitText: 'a unit that it needs has failed', isBeforeMain: true }
   if (/operation timed out/.test(text)) return { exitText: 'timed out', isBeforeMain: true }
-  const [, reason] = /failed to run '[\w-]{1,20}' task: (.{1,60})/i.exec(text) ?? []
-  if (reason) return { exitText: reason, isBeforeMain: true }
+  const [, taskFailure] = /failed to run '[\w-]{1,20}' task: (.{1,60})/i.exec(text) ?? []
+  if (taskFailure) return { exitText: taskFailure, isBeforeMain: true }
   // A process that exits with 0 gets no message of its own.
   return /scheduling restart|Scheduled restart job/.test(text) ? { exitText: 'exit 0', isBeforeMain: false } : undefined
 }
@@ -138,17 +138,17 @@ function listRelevantFailures(attempts: readonly Attempt[], uptimeSeconds: numbe
   const currentAttempt = recentAttempts.at(-1)
   if (!lastEnd || !currentAttempt) return []
   // DC/OS' units wait for each other by failing before their main process starts. Those ends count only among themselves.
-  const failures = recentAttempts.filter(
+  const failedAttempts = recentAttempts.filter(
     ({ end }) => end && end.isBeforeMain === lastEnd.isBeforeMain && lastEnd.uptime - end.uptime <= exitWindowSeconds,
   )
-  if (currentAttempt.end) return failures
-  const longestSeconds = Math.max(...failures.map(({ startedAt, end }) => (end?.uptime ?? startedAt) - startedAt))
+  if (currentAttempt.end) return failedAttempts
+  const longestSeconds = Math.max(...failedAttempts.map(({ startedAt, end }) => (end?.uptime ?? startedAt) - startedAt))
   const limitSeconds = lastEnd.isBeforeMain ? longestSeconds + 1 : Math.min(exitWindowSeconds, 2 * longestSeconds + 10)
-  return uptimeSeconds - currentAttempt.startedAt < limitSeconds ? failures : []
+  return uptimeSeconds - currentAttempt.startedAt < limitSeconds ? failedAttempts : []
 }
 
-const findKnownFault = (texts: readonly string[]): string | undefined =>
-  knownFaultPatterns.map(pattern => texts.findLast(text => new RegExp(pattern).test(text))).find(Boolean)
+const findKnownFault = (logLines: readonly string[]): string | undefined =>
+  knownFaultPatterns.map(pattern => logLines.findLast(line => new RegExp(pattern).test(line))).find(Boolean)
 
 /** What glog, Java and Node.js print around a stack trace or an exit. */
 const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$)|Exiting JVM with code/
@@ -157,23 +157,23 @@ const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$)|Exitin
 const maxLinesAfterLastError = 5
 
 function quoteLastWords(lines: readonly string[]): string | undefined {
-  const texts = lines.filter(text => !traceLinePattern.test(text))
+  const texts = lines.filter(line => !traceLinePattern.test(line))
   const lastLines = texts.slice(-maxLinesAfterLastError)
   const errorLine =
     findKnownFault(texts) ??
-    lastLines.findLast(text => text.startsWith('Caused by: ')) ??
-    lastLines.findLast(text => anyErrorPattern.test(text))
+    lastLines.findLast(line => line.startsWith('Caused by: ')) ??
+    lastLines.findLast(line => anyErrorPattern.test(line))
   return toQuote(errorLine === undefined ? texts.slice(-3) : withRootException(errorLine, texts)) || undefined
 }
 
 const exceptionPattern = /^(Caused by: )?(\w{1,40}\.){1,12}\w{1,60}(Exception|Error)\b/
 
 /** Java logs a message, then its exception, and then the causes of that one. The last is the root. */
-function withRootException(message: string, texts: readonly string[]): readonly string[] {
-  const after = texts.slice(texts.lastIndexOf(message) + 1)
-  const end = after.findIndex((text, i) => !exceptionPattern.test(text) || (i > 0 && !text.startsWith('Caused by: ')))
-  const root = (end < 0 ? after : after.slice(0, end)).at(-1)
-  return root === undefined || exceptionPattern.test(message) ? [message] : [message, root]
+function withRootException(errorLine: string, logLines: readonly string[]): readonly string[] {
+  const after = logLines.slice(logLines.lastIndexOf(errorLine) + 1)
+  const end = after.findIndex((line, i) => !exceptionPattern.test(line) || (i > 0 && !line.startsWith('Caused by: ')))
+  const rootException = (end < 0 ? after : after.slice(0, end)).at(-1)
+  return rootException === undefined || exceptionPattern.test(errorLine) ? [errorLine] : [errorLine, rootException]
 }
 
 const maxQuoteLength = 300
@@ -183,11 +183,11 @@ const logPrefixPattern =
   /^[IWEF]\d{4,8} [\d:.]{8,15} +\d+ \S{1,80}\] |^[\d :,-]{23}:\S{1,40}:ZOO_\S{1,80}: |^[\d :,-]{23} \[myid:\d{0,9}\] - [A-Z]{4,5} {1,2}\[.{1,200}?\] - /
 
 /** Drops the logger's prefix, and shortens long lines in the middle: a chain of errors ends with its root. */
-export function toQuote(texts: readonly string[], maxLength = maxQuoteLength): string {
-  const halfLength = Math.floor(maxLength / texts.length / 2)
-  return texts
-    .map(text => text.replace(logPrefixPattern, '').trim())
-    .map(text => (text.length > 2 * halfLength ? `${text.slice(0, halfLength)} … ${text.slice(-halfLength)}` : text))
+export function toQuote(logLines: readonly string[], maxLength = maxQuoteLength): string {
+  const halfLength = Math.floor(maxLength / logLines.length / 2)
+  return logLines
+    .map(line => line.replace(logPrefixPattern, '').trim())
+    .map(line => (line.length > 2 * halfLength ? `${line.slice(0, halfLength)} … ${line.slice(-halfLength)}` : line))
     .join(' | ')
 }
 
@@ -211,11 +211,11 @@ export function parseFailingUnits(
 ): readonly FailingUnit[] {
   return values('other')
     .slice(0, 20)
-    .flatMap(text => {
-      const [, unit, state] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(text) ?? []
+    .flatMap(unitLine => {
+      const [, unit, activeState] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(unitLine) ?? []
       if (unit === undefined) return []
       const { exit } = parseUnitJournal(values(`journal ${unit}`), uptimeSeconds, redact)
-      const isStopped = state === 'failed' || (state === 'inactive' && uptimeSeconds > bootSeconds)
+      const isStopped = activeState === 'failed' || (activeState === 'inactive' && uptimeSeconds > bootSeconds)
       return isStopped || (exit && exit.count > 1 && !exit.mayBeWaiting) ? [{ unit, isStopped, exit }] : []
     })
 }

@@ -21,54 +21,54 @@ const minFreeBytes = 16 * mebibyte
 const minFreeInodes = 10
 
 /**
- * Judges what `inspectFolders` has printed about the folder `name`.
- * @param allNames the service's folders, which a repair covers at once
+ * Judges what `inspectFolders` has printed about the folder `folderKey`.
+ * @param allFolderKeys the service's folders, which a repair covers at once
  */
 export function findFolderProblem(
   { value, values }: KeyValues,
-  name: string,
-  allNames: readonly string[] = [name],
+  folderKey: string,
+  allFolderKeys: readonly string[] = [folderKey],
 ): FolderProblem | 'unknown' | undefined {
-  const path = value(`${name} path`)
-  const user = value(`${name} user`)
+  const path = value(`${folderKey} path`)
+  const user = value(`${folderKey} user`)
   if (path === undefined || user === undefined) return 'unknown'
-  const folders = [...new Set(allNames.flatMap(folderName => value(`${folderName} path`) ?? []))]
+  const folderPaths = [...new Set(allFolderKeys.flatMap(folderName => value(`${folderName} path`) ?? []))]
   const toFullPath = (file = '.') => (file === '.' ? path : `${path}/${file}`)
-  if (value(`${name} closed`))
+  if (value(`${folderKey} closed`))
     return { message: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', shell`namei -l ${path}`] }
-  if (/^ro(,|$)/.test(value(`${name} mount`) ?? ''))
+  if (/^ro(,|$)/.test(value(`${folderKey} mount`) ?? ''))
     return {
       message: `can't write to ${path}: it is mounted read-only`,
       fix: ['see the mount, and look for disk errors in dmesg', shell`findmnt -T ${path}`],
     }
 
   const [, attribute, markedFile] =
-    /(?:^| )[-A-Za-z]{0,30}?([ia])[-A-Za-z]{0,30} \.\/?(\S*)/.exec(value(`${name} attributes`) ?? '') ?? []
+    /(?:^| )[-A-Za-z]{0,30}?([ia])[-A-Za-z]{0,30} \.\/?(\S*)/.exec(value(`${folderKey} attributes`) ?? '') ?? []
   if (attribute)
     return {
       message: `can't change ${toFullPath(markedFile || '.')}: it is ${attribute === 'i' ? 'immutable' : 'append-only'}`,
-      fix: ['remove that attribute', shell`chattr -R -${attribute} ${folders}`],
+      fix: ['remove that attribute', shell`chattr -R -${attribute} ${folderPaths}`],
     }
 
-  const [owner, deniedFile] = values(`${name} denied`)[0]?.split(' ') ?? []
-  if (owner !== undefined)
+  const [fileOwner, deniedFile] = values(`${folderKey} denied`)[0]?.split(' ') ?? []
+  if (fileOwner !== undefined)
     return {
       message: `can't ${deniedFile === '.' ? 'write to' : 'use'} ${toFullPath(deniedFile)} as ${user}`,
       fix:
-        owner === user
-          ? ['correct the permissions', shell`chmod -R u+rwX ${folders}`]
-          : [`give it back to ${user}`, shell`chown -R ${`${user}:`} ${folders}`],
+        fileOwner === user
+          ? ['correct the permissions', shell`chmod -R u+rwX ${folderPaths}`]
+          : [`give it back to ${user}`, shell`chown -R ${`${user}:`} ${folderPaths}`],
     }
 
-  const [blocks, blockBytes = 0, freeInodes = 0, inodes = 0] = toNumbers(value(`${name} free`))
-  if (blocks === undefined) return 'unknown'
+  const [freeBlocks, blockBytes = 0, freeInodes = 0, totalInodes = 0] = toNumbers(value(`${folderKey} free`))
+  if (freeBlocks === undefined) return 'unknown'
   // Btrfs and others count no inodes.
-  if (inodes > 0 && freeInodes < minFreeInodes) return { message: `has no inodes left in ${path}` }
-  const [[, snapshotBytes = 0] = []] = values(`${name} snapshot`)
+  if (totalInodes > 0 && freeInodes < minFreeInodes) return { message: `has no inodes left in ${path}` }
+  const [[, snapshotBytes = 0] = []] = values(`${folderKey} snapshot`)
     .map(toNumbers)
     .toSorted(([a = 0], [b = 0]) => b - a)
   const neededBytes = minFreeBytes + snapshotBytes
-  if (blocks * blockBytes >= neededBytes) return undefined
+  if (freeBlocks * blockBytes >= neededBytes) return undefined
   return { message: `needs ${Math.ceil(neededBytes / mebibyte)} MB free in ${path}, and has less` }
 }
 

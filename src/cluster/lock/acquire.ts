@@ -38,7 +38,7 @@ import { acquireZookeeperLock, adoptZookeeperLock, resumeZookeeperLock } from '.
 export interface AcquiredLock {
   readonly hold: LockHandle
   /** Releases the lock. Pass `waits` if the run is only paused, so that it keeps the lock. */
-  release(outcome: 'ended' | 'waits'): Promise<void>
+  release(runOutcome: 'ended' | 'waits'): Promise<void>
 }
 
 /** A lock that does nothing, for a run that never contacts the cluster. */
@@ -55,27 +55,27 @@ export async function lockForChanges(
   ctx: ClusterContext,
   session: ZookeeperSession,
   plan: DcosPlan,
-  run: string,
+  runId: string,
 ): Promise<AcquiredLock> {
   const { token } = await refuseIfLockedOnDisks(ctx)
   await createChrootIfMissing(ctx)
   // After a restore, nodes may remember a higher token than ZooKeeper.
   await raiseFencingTokenTo(session, token)
-  const claim = await acquireZookeeperLock({
-    ...buildLockOptions(session, run),
+  const heldLock = await acquireZookeeperLock({
+    ...buildLockOptions(session, runId),
     runbook: plan.runbook,
     cluster: plan.cluster.id,
     restores: getRestoreTarget(plan),
   })
-  const [[reader]] = await Promise.all([listLiveReaders(ctx, session), refuseIfLockedOnDisks(ctx)]).catch(
+  const [[readLock]] = await Promise.all([listLiveReaders(ctx, session), refuseIfLockedOnDisks(ctx)]).catch(
     async error => {
-      await claim.release() // Release the lock, or the cluster would stay locked by a run that never began.
+      await heldLock.release() // Release the lock, or the cluster would stay locked by a run that never began.
       throw error
     },
   )
-  if (!reader) return toAcquiredLock(ctx, session, claim, run)
-  await claim.release()
-  throw readLockHeldError(reader)
+  if (!readLock) return toAcquiredLock(ctx, session, heldLock, runId)
+  await heldLock.release()
+  throw readLockHeldError(readLock)
 }
 
 /**
@@ -85,17 +85,17 @@ export async function lockForChanges(
 export async function refuseIfLockedInZookeeper(
   ctx: ClusterContext,
   session: ZookeeperSession,
-  run: string,
+  runId: string,
 ): Promise<void> {
   const { claim, holder } = await readLockState(session)
-  if (claim && claim.node.run !== run) throw new ClusterLockedError(claim.node, holder?.node)
-  const [reader] = await listLiveReaders(ctx, session)
-  if (reader) throw readLockHeldError(reader)
+  if (claim && claim.node.run !== runId) throw new ClusterLockedError(claim.node, holder?.node)
+  const [readLock] = await listLiveReaders(ctx, session)
+  if (readLock) throw readLockHeldError(readLock)
 }
 
-function readLockHeldError(reader: ReadLockRecord): DcosctlError {
+function readLockHeldError(readLock: ReadLockRecord): DcosctlError {
   return new DcosctlError('LOCKED', {
-    what: `Run ${reader.run} (${reader.runbook}) by ${reader.who.user}@${reader.who.host} has held a read lock on this cluster since ${reader.since}. Nothing can be changed until it has ended.`,
+    what: `Run ${readLock.run} (${readLock.runbook}) by ${readLock.who.user}@${readLock.who.host} has held a read lock on this cluster since ${readLock.since}. Nothing can be changed until it has ended.`,
     state: 'Nothing was changed.',
     next: [suggest`see whether it has ended:  dcosctl status`],
   })
@@ -120,14 +120,14 @@ function listLiveReaders(ctx: ClusterContext, session: ZookeeperSession): Promis
 export async function relockForResumedRun(
   ctx: ClusterContext,
   session: ZookeeperSession,
-  run: string,
+  runId: string,
 ): Promise<AcquiredLock> {
   const oldSessionTimeoutMs = getSessionExpiryWaitSeconds(ctx) * 1000
   return toAcquiredLock(
     ctx,
     session,
-    await resumeZookeeperLock({ ...buildLockOptions(session, run), oldSessionTimeoutMs }),
-    run,
+    await resumeZookeeperLock({ ...buildLockOptions(session, runId), oldSessionTimeoutMs }),
+    runId,
   )
 }
 
@@ -137,21 +137,21 @@ export const takeOverLockFromOtherHost = async (
   run: string,
 ): Promise<AcquiredLock> => toAcquiredLock(ctx, session, await adoptZookeeperLock(buildLockOptions(session, run)), run)
 
-function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, claim: HeldLock, run: string): AcquiredLock {
-  const { lossSignal } = claim.hold
+function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, heldLock: HeldLock, run: string): AcquiredLock {
+  const { lossSignal } = heldLock.hold
   const asLockLost = (error: unknown) =>
     error instanceof DcosctlError
       ? error
       : new LockLostError(`it could not be released: ${errorMessage(error)}`, run, error)
   return {
-    hold: claim.hold,
-    async release(outcome) {
-      if (lossSignal.aborted && outcome === 'waits') return // The lock is already lost, and the journal says why.
+    hold: heldLock.hold,
+    async release(runOutcome) {
+      if (lossSignal.aborted && runOutcome === 'waits') return // The lock is already lost, and the journal says why.
       try {
         lossSignal.throwIfAborted()
-        await (outcome === 'ended' ? claim.release() : claim.leave())
+        await (runOutcome === 'ended' ? heldLock.release() : heldLock.leave())
       } catch (error) {
-        if (outcome === 'waits') throw asLockLost(error)
+        if (runOutcome === 'waits') throw asLockLost(error)
         // Close the session first: if ZooKeeper still knows it, the run would look active.
         await session.close()
         if (!(await releaseLockWithNewSession(ctx, run))) throw asLockLost(error)
@@ -164,10 +164,10 @@ export async function lockForReading(
   ctx: ClusterContext,
   session: ZookeeperSession,
   plan: DcosPlan,
-  run: string,
+  runId: string,
 ): Promise<AcquiredLock> {
   await refuseIfLockedOnDisks(ctx, 'a paused run')
-  const { hold, end } = await acquireReadLock({ ...buildLockOptions(session, run), runbook: plan.runbook })
+  const { hold, end } = await acquireReadLock({ ...buildLockOptions(session, runId), runbook: plan.runbook })
   return {
     hold,
     release: () =>
@@ -220,31 +220,31 @@ export async function takeReadLockOnMasterDisks(
  * were down.
  * @throws LockNotHeldError, or ClusterLockedError while the run is still active
  */
-export async function releaseLockOfLostRun(ctx: ClusterContext, run: string): Promise<void> {
-  const diskResult = await releaseDiskLockOfLostRun(ctx, run)
+export async function releaseLockOfLostRun(ctx: ClusterContext, runId: string): Promise<void> {
+  const hadDiskLock = await releaseDiskLockOfLostRun(ctx, runId)
   const session = await openLockSession(ctx, undefined).catch(error => {
-    if (!diskResult) throw error
+    if (!hadDiskLock) throw error
     process.emitWarning(`Can't check ZooKeeper for a lock of the run: ${errorMessage(error)}`)
   })
   try {
     if (!session) return
-    await waitForSessionOfDeadProcess(ctx, session, run)
-    await (await adoptZookeeperLock(buildLockOptions(session, run))).release()
+    await waitForSessionOfDeadProcess(ctx, session, runId)
+    await (await adoptZookeeperLock(buildLockOptions(session, runId))).release()
   } catch (error) {
-    if (!(diskResult && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
+    if (!(hadDiskLock && (error instanceof LockNotHeldError || isAccessDenied(error)))) throw error
   } finally {
     await session?.close()
   }
 }
 
 /** ZooKeeper takes a killed process for alive until its session expires. Only its own host knows better. */
-function waitForSessionOfDeadProcess(ctx: ClusterContext, session: ZookeeperSession, run: string): Promise<unknown> {
-  const expiry = pollUntil(
+function waitForSessionOfDeadProcess(ctx: ClusterContext, session: ZookeeperSession, runId: string): Promise<unknown> {
+  const pendingExpiry = pollUntil(
     getSessionExpiryWaitSeconds(ctx),
     () => readLockState(session),
-    ({ holder }) => holder?.node.run !== run || !isDeadOnThisHost(holder.node),
+    ({ holder }) => holder?.node.run !== runId || !isDeadOnThisHost(holder.node),
   )
-  return withWaitIndicator('the end of the session of', run, expiry)
+  return withWaitIndicator('the end of the session of', runId, pendingExpiry)
 }
 
 const isDeadOnThisHost = ({ who }: { readonly who: LockOwner }): boolean =>

@@ -28,22 +28,22 @@ export interface WorkstationInfo {
 type Run = Pick<LockRecord, 'run' | 'runbook' | 'who' | 'restores'>
 type Restores = NonNullable<Run['restores']>
 
-export const isDestructiveRestore = (restores: Run['restores']): restores is Restores =>
-  restores !== undefined && restores.how !== 'merge'
+export const isDestructiveRestore = (restoreTarget: Run['restores']): restoreTarget is Restores =>
+  restoreTarget !== undefined && restoreTarget.how !== 'merge'
 
 /**
  * Returns suggestions about the run that holds the lock. Pure.
- * @param driver the process that executes the run, as far as the cluster knows
- * @param goodBackup the last backup before the run
+ * @param runProcess the process that executes the run, as far as the cluster knows
+ * @param goodBackupId the last backup before the run
  */
 export function suggestForLock(
   lockingRun: Run,
-  driver: LockOwner | undefined,
+  runProcess: LockOwner | undefined,
   workstation: WorkstationInfo,
-  goodBackup?: string,
+  goodBackupId?: string,
 ): readonly Suggestion[] {
-  if (!driver) return buildHintsSafestFirst(lockingRun, workstation, goodBackup)
-  const { user, host, pid } = driver
+  if (!runProcess) return buildHintsSafestFirst(lockingRun, workstation, goodBackupId)
+  const { user, host, pid } = runProcess
   if (host !== workstation.host)
     return [
       `wait for it, or ask ${user} on ${host}`,
@@ -51,28 +51,28 @@ export function suggestForLock(
     ]
   if (workstation.isAlive(pid))
     return [suggest`wait for it:  dcosctl status`, suggest`or stop it at a safe point:  kill ${pid}`]
-  return buildHintsSafestFirst(lockingRun, workstation, goodBackup)
+  return buildHintsSafestFirst(lockingRun, workstation, goodBackupId)
 }
 
 /** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
 function buildHintsSafestFirst(
   lockingRun: Run,
   workstation: WorkstationInfo,
-  goodBackup: string | undefined,
+  goodBackupId: string | undefined,
 ): readonly Suggestion[] {
   const generalHints = suggestForInactiveRun(lockingRun, workstation)
   if (!isDestructiveRestore(lockingRun.restores)) return generalHints
   const { only, how } = lockingRun.restores
   const path = only.startsWith('path:') && only.slice('path:'.length)
-  const isHere = workstation.hasJournal && lockingRun.who.host === workstation.host
+  const isLocalRun = workstation.hasJournal && lockingRun.who.host === workstation.host
   const harmText = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
   return [
-    suggest`the ${describeLockPurpose(lockingRun)} ${harmText}; first see what it did:  dcosctl backup diff ${goodBackup ?? 'latest'} ${toFlags({ path })}`,
-    suggest`unless that was meant, end it:  dcosctl run abandon ${lockingRun.run} ${isHere ? [] : '--lost'} --reason '…'`,
-    goodBackup === undefined
+    suggest`the ${describeLockPurpose(lockingRun)} ${harmText}; first see what it did:  dcosctl backup diff ${goodBackupId ?? 'latest'} ${toFlags({ path })}`,
+    suggest`unless that was meant, end it:  dcosctl run abandon ${lockingRun.run} ${isLocalRun ? [] : '--lost'} --reason '…'`,
+    goodBackupId === undefined
       ? suggest`then see which backup was the last before it:  dcosctl backup list`
-      : suggest`then restore only what is missing:  dcosctl restore ${goodBackup} --only ${only}`,
-    suggest`or let it go on, so that it ${harmText} the rest${workstation.hasJournal ? '' : `, on ${lockingRun.who.host}`}:  dcosctl run ${workstation.hasJournal && !isHere ? 'adopt' : 'resume'} ${lockingRun.run}`,
+      : suggest`then restore only what is missing:  dcosctl restore ${goodBackupId} --only ${only}`,
+    suggest`or let it go on, so that it ${harmText} the rest${workstation.hasJournal ? '' : `, on ${lockingRun.who.host}`}:  dcosctl run ${workstation.hasJournal && !isLocalRun ? 'adopt' : 'resume'} ${lockingRun.run}`,
   ]
 }
 
@@ -81,20 +81,20 @@ function suggestForInactiveRun({ run, runbook, who }: Run, workstation: Workstat
   const abandon = shell`dcosctl run abandon ${run} --reason '…'`
   const releaseCommand = shell`dcosctl run abandon ${run} --lost --reason '…'`
   const { isBackup } = getRunbookTraits({ runbook })
-  const isFromHere = who.host === workstation.host
+  const isFromThisHost = who.host === workstation.host
   if (workstation.hasJournal) {
-    if (isBackup && isFromHere) return [suggest`end it:  ${abandon}`]
-    if (isFromHere) return [suggest`continue it:  dcosctl run resume ${run}`, suggest`or give up:  ${abandon}`]
+    if (isBackup && isFromThisHost) return [suggest`end it:  ${abandon}`]
+    if (isFromThisHost) return [suggest`continue it:  dcosctl run resume ${run}`, suggest`or give up:  ${abandon}`]
     return [suggest`if ${who.host} no longer works on it, take it over:  dcosctl run adopt ${run}`]
   }
-  if (isFromHere && who.user === workstation.user)
+  if (isFromThisHost && who.user === workstation.user)
     return [suggest`its journal is not on this host, so release the lock:  ${releaseCommand}`]
-  const locationText = isFromHere ? `as ${who.user}` : `on ${who.host}`
+  const locationText = isFromThisHost ? `as ${who.user}` : `on ${who.host}`
   return [
     ...(isBackup
       ? [suggest`${locationText}:  ${abandon}`]
       : [suggest`${locationText}:  dcosctl run resume ${run}`, suggest`or ${locationText}, give up:  ${abandon}`]),
-    ...(isFromHere || isBackup
+    ...(isFromThisHost || isBackup
       ? []
       : [
           suggest`or here, with a copy of its journal:  ${buildCopyJournalCommand(who, workstation)} && dcosctl run adopt ${run}`,
@@ -104,8 +104,8 @@ function suggestForInactiveRun({ run, runbook, who }: Run, workstation: Workstat
 }
 
 function buildCopyJournalCommand({ user, host }: LockOwner, { journal }: WorkstationInfo): ShellCommand {
-  const folder = dirname(journal.localPath)
-  return shell`mkdir -p ${folder} && scp -rp ${`${user}@${host}:${journal.remotePath}`} ${folder}`
+  const runsFolder = dirname(journal.localPath)
+  return shell`mkdir -p ${runsFolder} && scp -rp ${`${user}@${host}:${journal.remotePath}`} ${runsFolder}`
 }
 
 /** Collects the facts about this workstation that the suggestions depend on. */

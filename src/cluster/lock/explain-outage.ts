@@ -29,9 +29,9 @@ export async function explainOutageByActiveRun(
   assertIdle: RefuseWhileBusy = () => refuseWhileRunIsActive(ctx),
 ): Promise<unknown> {
   if (!isFromOutage(error)) return error
-  const activeRun = await findActiveRun(assertIdle)
-  if (!activeRun) return error
-  const { run, runbook, who } = activeRun.claim
+  const busyError = await findActiveRun(assertIdle)
+  if (!busyError) return error
+  const { run, runbook, who } = busyError.claim
   const message = error instanceof DcosctlError ? error.message : errorMessage(error)
   return new DcosctlError('REFUSED', {
     what: `${message.replace(/\.$/, '')}. The reason may be run ${run} (${runbook}) by ${who.user}@${who.host}: it is active and restarts services.`,

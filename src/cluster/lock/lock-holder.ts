@@ -23,9 +23,9 @@ export interface LockHolderInfo extends Pick<LockRecord, 'cluster' | 'run' | 'ru
  */
 export async function findLockHolder(
   ctx: ClusterContext,
-  readLock = readZookeeperLock,
+  fetchLockState = readZookeeperLock,
 ): Promise<LockHolderInfo | undefined> {
-  const [zookeeperResult, diskResult] = await Promise.allSettled([readLock(ctx), readDiskLocks(ctx)])
+  const [zookeeperResult, diskResult] = await Promise.allSettled([fetchLockState(ctx), readDiskLocks(ctx)])
   if (zookeeperResult.status === 'fulfilled' && zookeeperResult.value.claim) {
     const { claim, holder } = zookeeperResult.value
     return { ...pickLockFields(claim.node), driver: dropIfDead(holder?.node.who), where: 'ZooKeeper' }
@@ -35,7 +35,7 @@ export async function findLockHolder(
   const [newestLock] = diskLocks.toSorted((a, b) => b.node.token - a.node.token)
   if (newestLock) {
     const { node } = newestLock
-    const isActive = diskLocks.some(claim => claim.node.run === node.run && isDiskLockActive(claim))
+    const isActive = diskLocks.some(diskLock => diskLock.node.run === node.run && isDiskLockActive(diskLock))
     return { ...pickLockFields(node), driver: dropIfDead(isActive ? node.who : undefined), where: "the masters' disks" }
   }
   if (zookeeperResult.status === 'rejected') throw zookeeperResult.reason

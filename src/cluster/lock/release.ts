@@ -12,19 +12,19 @@ import { adoptZookeeperLock } from './zookeeper/write-lock.ts'
 const electionTimeoutSeconds = 60
 
 /** Returns true once the run holds no lock in ZooKeeper, or false if ZooKeeper stays down. */
-export const releaseLockWithNewSession = (ctx: ClusterContext, run: string): Promise<boolean> =>
-  pollUntil(Math.max(electionTimeoutSeconds, getSessionExpiryWaitSeconds(ctx)), () => tryToRelease(ctx, run), Boolean)
+export const releaseLockWithNewSession = (ctx: ClusterContext, runId: string): Promise<boolean> =>
+  pollUntil(Math.max(electionTimeoutSeconds, getSessionExpiryWaitSeconds(ctx)), () => tryToRelease(ctx, runId), Boolean)
 
 /** Returns false while ZooKeeper is down, or while the run's lost session has not expired yet. */
-async function tryToRelease(ctx: ClusterContext, run: string): Promise<boolean> {
+async function tryToRelease(ctx: ClusterContext, runId: string): Promise<boolean> {
   const session = await ignoreMissing(openLockSession(ctx, undefined), isZookeeperDownError)
   if (!session) return false
   try {
-    await (await adoptZookeeperLock(buildLockOptions(session, run))).release()
+    await (await adoptZookeeperLock(buildLockOptions(session, runId))).release()
     return true
   } catch (error) {
     if (error instanceof LockNotHeldError) return true
-    if (error instanceof ClusterLockedError) return error.claim?.run !== run
+    if (error instanceof ClusterLockedError) return error.claim?.run !== runId
     if (isZookeeperDownError(error) || error instanceof LockLostError || error instanceof LockUnconfirmedError)
       return false
     throw error
@@ -37,5 +37,5 @@ async function tryToRelease(ctx: ClusterContext, run: string): Promise<boolean> 
  * Returns true if a master's disk records that the run has released its lock. A run with both locks releases the one on
  * the disks first, so every host can tell that it has ended.
  */
-export const hasRunReleasedDiskLock = async (ctx: ClusterContext, run: string): Promise<boolean> =>
-  (await readDiskLocks(ctx)).asked.some(({ releasedRuns }) => releasedRuns.includes(run))
+export const hasRunReleasedDiskLock = async (ctx: ClusterContext, runId: string): Promise<boolean> =>
+  (await readDiskLocks(ctx)).asked.some(({ releasedRuns }) => releasedRuns.includes(runId))

@@ -49,16 +49,16 @@ export async function findZookeeperLockProblem(ctx: ClusterContext): Promise<Err
  */
 async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
   const { root, token, reading } = lockZnodePaths
-  const parents = [root, token, reading]
-  const stats = await Promise.all(parents.map(path => session.exists(path)))
-  const [path, data] = [`${reading}/${randomBytes(8).toString('hex')}`, Buffer.alloc(0)]
-  const steps: readonly MultiOp[] = [
-    ...parents.filter((_, index) => !stats[index]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
-    { create: path, data, mode: 'ephemeral' },
-    { remove: path, version: 1 },
+  const parentPaths = [root, token, reading]
+  const stats = await Promise.all(parentPaths.map(parentPath => session.exists(parentPath)))
+  const [trialLockPath, data] = [`${reading}/${randomBytes(8).toString('hex')}`, Buffer.alloc(0)]
+  const multiOperations: readonly MultiOp[] = [
+    ...parentPaths.filter((_, index) => !stats[index]).map((create): MultiOp => ({ create, data, mode: 'persistent' })),
+    { create: trialLockPath, data, mode: 'ephemeral' },
+    { remove: trialLockPath, version: 1 },
   ]
-  await session.multi(steps, undefined, `writing to ${root}`).catch((error: unknown) => {
+  await session.multi(multiOperations, undefined, `writing to ${root}`).catch((error: unknown) => {
     // NodeExistsError: another run has just created a parent. NoNodeError: the chroot is missing, which is no refusal.
-    if (![BadVersionError, NodeExistsError, NoNodeError].some(kind => error instanceof kind)) throw error
+    if (![BadVersionError, NodeExistsError, NoNodeError].some(errorClass => error instanceof errorClass)) throw error
   })
 }

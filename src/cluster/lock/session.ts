@@ -45,13 +45,13 @@ import { type LockState, readLockStateWithoutSync } from './zookeeper/lock-state
 
 /**
  * Opens a ZooKeeper session for a lock, and verifies the cluster's id.
- * @param folder where to save the session's credentials for a resume
+ * @param runFolder where to save the session's credentials for a resume
  * @throws DcosctlError REFUSED if ZooKeeper has a different /cluster-id; NoZookeeperServerError if no server answers
  */
-export async function openLockSession(ctx: ClusterContext, folder: string | undefined): Promise<ZookeeperSession> {
+export async function openLockSession(ctx: ClusterContext, runFolder: string | undefined): Promise<ZookeeperSession> {
   const session = await openNewSession(ctx)
   try {
-    return await verifySessionCluster(ctx, session, folder)
+    return await verifySessionCluster(ctx, session, runFolder)
   } catch (error) {
     await session.close()
     throw error
@@ -59,13 +59,13 @@ export async function openLockSession(ctx: ClusterContext, folder: string | unde
 }
 
 /** Continues the session of a run on this workstation, if it is still alive. */
-export async function reopenLockSession(ctx: ClusterContext, folder: string): Promise<ZookeeperSession> {
-  const credentials = await readSavedCredentials(folder)
+export async function reopenLockSession(ctx: ClusterContext, runFolder: string): Promise<ZookeeperSession> {
+  const savedSession = await readSavedCredentials(runFolder)
   const session = await openSessionOrReportTunnelFailure(ctx, options =>
-    credentials ? resumeOrOpenSession({ ...options, resume: credentials }) : openZookeeperSession(options),
+    savedSession ? resumeOrOpenSession({ ...options, resume: savedSession }) : openZookeeperSession(options),
   )
   try {
-    return await verifySessionCluster(ctx, session, folder)
+    return await verifySessionCluster(ctx, session, runFolder)
   } catch (error) {
     // Detach instead of closing: the session may belong to a process that is still running.
     session.detach()
@@ -91,7 +91,7 @@ export const getSessionExpiryWaitSeconds = ({ file }: ClusterContext): number =>
  */
 export const isZookeeperDownError = (error: unknown): boolean =>
   [NoZookeeperServerError, ZookeeperConnectionLostError, SessionExpiredError, NoClusterIdError].some(
-    kind => error instanceof kind,
+    errorClass => error instanceof errorClass,
   )
 
 /** True if a server is up and has said no, with whatever code. */
@@ -104,8 +104,8 @@ export const isZookeeperRefusal = (error: unknown): error is ZooKeeperError =>
  */
 export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise<boolean> {
   const results = await Promise.allSettled(ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name)))
-  const refusals = results.filter(result => result.status === 'rejected' && result.reason instanceof PortClosedError)
-  return refusals.length > results.length / 2
+  const closedPorts = results.filter(result => result.status === 'rejected' && result.reason instanceof PortClosedError)
+  return closedPorts.length > results.length / 2
 }
 
 /**
@@ -113,8 +113,8 @@ export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise
  * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if its process has died
  */
 export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void> {
-  const [disks, { isReadOnly }] = await Promise.all([readDiskLocks(ctx), probeQuorumAndReadOnlyMode(ctx)])
-  const activeClaim = listConfirmedDiskLocks(disks).find(
+  const [diskStates, { isReadOnly }] = await Promise.all([readDiskLocks(ctx), probeQuorumAndReadOnlyMode(ctx)])
+  const activeClaim = listConfirmedDiskLocks(diskStates).find(
     // A restore of a path may have a read lock here, see visible-on-disks.ts.
     claim => (claim.node.kind === 'changing' || isRestoreRunbook(claim.node.runbook)) && isDiskLockActive(claim),
   )
@@ -122,7 +122,7 @@ export async function refuseWhileRunIsActive(ctx: ClusterContext): Promise<void>
   // Ignore a ZooKeeper without a quorum, or one that refuses us: backups then use the lock that was checked above.
   const idleCheck = withZookeeperSession(ctx, session => assertNoActiveRun(() => readLockStateWithoutSync(session)), {
     // Without disks, whatever follows needs a quorum and waits for it, so the wait would be doubled.
-    ...((disks.masters === 0 || isReadOnly) && { triesEachServerOnce: true }),
+    ...((diskStates.masters === 0 || isReadOnly) && { triesEachServerOnce: true }),
   })
   await ignoreMissing(idleCheck, isAccessDenied).catch(ignoreDown)
 }
@@ -197,7 +197,7 @@ export async function readLockFromFirstServingMember(ctx: ClusterContext): Promi
 async function verifySessionCluster(
   ctx: ClusterContext,
   session: ZookeeperSession,
-  folder: string | undefined,
+  runFolder: string | undefined,
 ): Promise<ZookeeperSession> {
   const expectedId = getExpectedClusterId(ctx)
   const id = expectedId && (await readClusterId(session))
@@ -210,12 +210,12 @@ async function verifySessionCluster(
       recoverSuggestion,
     )
   }
-  if (folder !== undefined) await saveCredentials(folder, session)
+  if (runFolder !== undefined) await saveCredentials(runFolder, session)
   return session
 }
 
 const credentialsSchema = z.strictObject({ id: z.string(), password: z.string(), lastZxid: z.string() })
-const getSessionFile = (folder: string): string => join(folder, 'session.json')
+const getSessionFile = (runFolder: string): string => join(runFolder, 'session.json')
 
 /**
  * Saves the ZooKeeper session's credentials for a resume. The file is private, because anybody with the session's
@@ -230,9 +230,9 @@ async function saveCredentials(folder: string, { credentials }: ZookeeperSession
  * Returns the saved credentials of the run's ZooKeeper session. If there are no usable ones, a resume waits until the
  * old session has expired.
  */
-async function readSavedCredentials(folder: string): Promise<ZookeeperSession['credentials'] | undefined> {
+async function readSavedCredentials(runFolder: string): Promise<ZookeeperSession['credentials'] | undefined> {
   try {
-    return credentialsSchema.parse(JSON.parse(await readFile(getSessionFile(folder), 'utf8')))
+    return credentialsSchema.parse(JSON.parse(await readFile(getSessionFile(runFolder), 'utf8')))
   } catch {
     return undefined
   }

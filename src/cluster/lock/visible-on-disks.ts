@@ -11,29 +11,29 @@ import { findWhyDisksCannotBeLocked } from './rights.ts'
 /**
  * Adds a read lock on the disks while the run has a process, if it uses SASL or TLS. A backup or whole restore
  * without that login can't read the lock in ZooKeeper, and sees this one. The run itself does not rely on it.
- * @param undo how to release `lock` if this fails
+ * @param undo how to release `zookeeperLock` if this fails
  * @throws ClusterLockedError, LockRaceError
  */
 export async function makeLockVisibleOnDisks(
   ctx: ClusterContext,
-  lock: AcquiredLock,
+  zookeeperLock: AcquiredLock,
   { plan, run, undo }: { readonly plan: DcosPlan; readonly run: string; readonly undo: 'ended' | 'waits' },
 ): Promise<AcquiredLock> {
   const { sasl, tls } = ctx.file.zookeeper
-  if (!(sasl || tls) || findWhyDisksCannotBeLocked(ctx) !== undefined) return lock
+  if (!(sasl || tls) || findWhyDisksCannotBeLocked(ctx) !== undefined) return zookeeperLock
   const options = { ...buildDiskLockOptions(plan, run), kind: 'reading', quorum: 'reachable' } as const
-  const disks = await ignoreMissing(acquireDiskLock(ctx, options), error => error instanceof NoMajorityError).catch(
+  const diskLock = await ignoreMissing(acquireDiskLock(ctx, options), error => error instanceof NoMajorityError).catch(
     async (error: unknown) => {
-      await lock.release(undo)
+      await zookeeperLock.release(undo)
       throw error
     },
   )
   return {
-    hold: lock.hold,
-    async release(outcome) {
+    hold: zookeeperLock.hold,
+    async release(runOutcome) {
       // If this fails, the read lock expires within a minute.
-      await disks?.withdraw().catch(() => {})
-      await lock.release(outcome)
+      await diskLock?.withdraw().catch(() => {})
+      await zookeeperLock.release(runOutcome)
     },
   }
 }

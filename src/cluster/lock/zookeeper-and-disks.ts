@@ -52,28 +52,28 @@ const needsNoSession = async (ctx: ClusterContext, plan: DcosPlan | undefined): 
 export async function lockZookeeperAndDisks(
   ctx: ClusterContext,
   plan: DcosPlan,
-  run: string,
-  folder: string,
+  runId: string,
+  runFolder: string,
 ): Promise<LockWithZookeeperSession> {
   const { replacesMasters } = getRunbookTraits(plan)
   const session = (await needsNoSession(ctx, plan))
     ? undefined
     : await ignoreMissing(
-        openLockSession(ctx, folder),
+        openLockSession(ctx, runFolder),
         error => isZookeeperDownError(error) || isLoginOrAclRefusal(error),
       )
   let lock: AcquiredLock | undefined
   try {
-    lock = session && (await ignoreMissing(lockForChanges(ctx, session, plan, run), isLoginOrAclRefusal))
+    lock = session && (await ignoreMissing(lockForChanges(ctx, session, plan, runId), isLoginOrAclRefusal))
     const tokenFloor = Math.max(lock?.hold.token ?? 0, replacesMasters ? getTokenAboveLostCounter() : 0)
-    const lockOptions = { ...buildDiskLockOptions(plan, run), kind: 'changing', tokenFloor } as const
-    const disks = await acquireDiskLock(ctx, lockOptions)
+    const diskLockOptions = { ...buildDiskLockOptions(plan, runId), kind: 'changing', tokenFloor } as const
+    const diskLock = await acquireDiskLock(ctx, diskLockOptions)
     if (session && !lock)
-      await ignoreMissing(refuseIfLockedInZookeeper(ctx, session, run), isLoginOrAclRefusal).catch(async error => {
-        await disks.release()
+      await ignoreMissing(refuseIfLockedInZookeeper(ctx, session, runId), isLoginOrAclRefusal).catch(async error => {
+        await diskLock.release()
         throw error
       })
-    return combineLocks(ctx, run, { session, lock }, disks)
+    return combineLocks(ctx, runId, { session, lock }, diskLock)
   } catch (error) {
     await lock?.release('ended').catch(releaseError => process.emitWarning(errorMessage(releaseError)))
     await session?.close()
@@ -92,28 +92,28 @@ export const resumeAndAdoptLockFunctions = {
 export type ResumeOrAdopt = keyof typeof resumeAndAdoptLockFunctions
 
 /**
- * Takes both locks again for a resume. A run that `hasEnded` may have only one of them left.
+ * Takes both locks again for a resume. A run that `hasRunEnded` may have only one of them left.
  * @throws ClusterLockedError, LockNotHeldError, DcosctlError
  */
 export async function relockZookeeperAndDisks(
   ctx: ClusterContext,
-  folder: string,
+  runFolder: string,
   run: string,
-  mode: ResumeOrAdopt,
-  hasEnded: boolean,
+  resumeOrAdopt: ResumeOrAdopt,
+  hasRunEnded: boolean,
   plan?: DcosPlan,
 ): Promise<LockWithZookeeperSession> {
-  const { open, take, takeOnDisks } = resumeAndAdoptLockFunctions[mode]
+  const { open, take, takeOnDisks } = resumeAndAdoptLockFunctions[resumeOrAdopt]
   const session = (await needsNoSession(ctx, plan))
     ? undefined
-    : await ignoreMissing(open(ctx, folder), error => isZookeeperDownError(error) || isAccessDenied(error))
+    : await ignoreMissing(open(ctx, runFolder), error => isZookeeperDownError(error) || isAccessDenied(error))
   try {
     const lock = session && (await takeAfterEndedRun(ctx, () => ignoreMissing(take(ctx, session, run), isLockAbsent)))
     try {
-      const disks = await takeOnDisks(ctx, { run, who: whoami(), ...toTokenFloor(lock) })
-      return combineLocks(ctx, run, { session, lock }, disks)
+      const diskLock = await takeOnDisks(ctx, { run, who: whoami(), ...toTokenFloor(lock) })
+      return combineLocks(ctx, run, { session, lock }, diskLock)
     } catch (error) {
-      if (hasEnded && lock && error instanceof LockNotHeldError) return { session, lock }
+      if (hasRunEnded && lock && error instanceof LockNotHeldError) return { session, lock }
       throw error
     }
   } catch (error) {
@@ -127,9 +127,9 @@ async function takeAfterEndedRun<T>(ctx: ClusterContext, takeLock: () => Promise
   try {
     return await takeLock()
   } catch (error) {
-    const otherRun = error instanceof ClusterLockedError ? error.claim?.run : undefined
-    if (otherRun === undefined || !(await hasRunReleasedDiskLock(ctx, otherRun))) throw error
-    if (!(await releaseLockWithNewSession(ctx, otherRun))) throw error
+    const otherRunId = error instanceof ClusterLockedError ? error.claim?.run : undefined
+    if (otherRunId === undefined || !(await hasRunReleasedDiskLock(ctx, otherRunId))) throw error
+    if (!(await releaseLockWithNewSession(ctx, otherRunId))) throw error
     return takeLock()
   }
 }
@@ -152,20 +152,20 @@ interface ZookeeperLock {
 
 function combineLocks(
   ctx: ClusterContext,
-  run: string,
+  runId: string,
   { session, lock }: ZookeeperLock,
-  disks: HeldLock,
+  diskLock: HeldLock,
 ): LockWithZookeeperSession {
   return {
     session,
     lock: {
-      hold: disks.hold,
-      async release(outcome) {
-        const { lossSignal } = disks.hold
+      hold: diskLock.hold,
+      async release(runOutcome) {
+        const { lossSignal } = diskLock.hold
         // The lock is lost; the journal says why.
-        if (lossSignal.aborted && outcome === 'waits') return
+        if (lossSignal.aborted && runOutcome === 'waits') return
         if (lossSignal.aborted) throw lossSignal.reason
-        if (outcome === 'waits') {
+        if (runOutcome === 'waits') {
           // Mark the ZooKeeper lock as paused. This fails while ZooKeeper is down, which is fine: a resume expects
           // that.
           if (lock && !lock.hold.lossSignal.aborted)
@@ -174,12 +174,12 @@ function combineLocks(
               lock.release('waits'),
               () => new OperationError('no answer'),
             ).catch(() => {})
-          return disks.leave()
+          return diskLock.leave()
         }
         try {
-          await disks.release()
+          await diskLock.release()
         } finally {
-          await releaseInZookeeper(ctx, run, { session, lock })
+          await releaseInZookeeper(ctx, runId, { session, lock })
         }
       },
     },
@@ -190,21 +190,21 @@ function combineLocks(
  * Releases the run's lock in ZooKeeper. A failure is only a warning, because the next run on any host sees on the disks
  * that this run has ended.
  */
-async function releaseInZookeeper(ctx: ClusterContext, run: string, { session, lock }: ZookeeperLock): Promise<void> {
+async function releaseInZookeeper(ctx: ClusterContext, runId: string, { session, lock }: ZookeeperLock): Promise<void> {
   try {
     if (lock) return await lock.release('ended')
     await session?.close()
     if (!session && (await isZookeeperStoppedOnMajority(ctx))) throw new OperationError('it does not run')
-    if (!(await releaseLockWithNewSession(ctx, run))) throw new OperationError('it does not answer')
+    if (!(await releaseLockWithNewSession(ctx, runId))) throw new OperationError('it does not answer')
   } catch (error) {
     // The restored data has the lock, but this account can't log in to remove it. Nothing is left to do for it.
     if (!lock && isLoginOrAclRefusal(error)) return
     process.emitWarning(
-      `Run ${run} may still hold its lock in ZooKeeper: ${errorMessage(error).replace(/\.$/, '')}. The next backup or other run releases it.`,
+      `Run ${runId} may still hold its lock in ZooKeeper: ${errorMessage(error).replace(/\.$/, '')}. The next backup or other run releases it.`,
     )
   }
 }
 
 const isLockAbsent = (error: unknown): boolean =>
   isAccessDenied(error) ||
-  [LockNotHeldError, ZookeeperConnectionLostError, SessionExpiredError].some(kind => error instanceof kind)
+  [LockNotHeldError, ZookeeperConnectionLostError, SessionExpiredError].some(errorClass => error instanceof errorClass)

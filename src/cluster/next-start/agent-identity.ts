@@ -38,9 +38,9 @@ class FlagError extends Error {
   }
 }
 
-function parseFlag<T>({ flags, blame }: MesosStart, flag: string, parse: (text: string) => T): T {
+function parseFlag<T>({ flags, blame }: MesosStart, flag: string, parseValue: (text: string) => T): T {
   try {
-    return parse(flags.get(flag) ?? '')
+    return parseValue(flags.get(flag) ?? '')
   } catch (error) {
     throw error instanceof InvalidMesosValueError ? new FlagError(blame(flag, `is invalid: ${error.message}`)) : error
   }
@@ -48,36 +48,36 @@ function parseFlag<T>({ flags, blame }: MesosStart, flag: string, parse: (text: 
 
 /** @param defaultPolicy the reconfiguration policy that DC/OS will set, if an installation replaces today's */
 export async function findAgentIdentityProblems(
-  start: AgentStart,
+  agentStart: AgentStart,
   defaultPolicy: 'equal' | 'additive' | undefined,
 ): Promise<readonly StartProblem[]> {
   try {
-    const [{ info, reserved }, resources, hostname] = await Promise.all([
-      start.readCheckpoints(),
-      predictResources(start),
-      predictHostname(start),
+    const [{ info, reserved }, nextResources, nextHostname] = await Promise.all([
+      agentStart.readCheckpoints(),
+      predictResources(agentStart),
+      predictHostname(agentStart),
     ])
-    const nextIdentity = predictIdentity(start, resources, hostname, info)
-    const written = start.flags.get('reconfiguration_policy') === 'additive' ? 'additive' : 'equal'
+    const nextIdentity = predictIdentity(agentStart, nextResources, nextHostname, info)
+    const written = agentStart.flags.get('reconfiguration_policy') === 'additive' ? 'additive' : 'equal'
     const isReplaced =
-      start.getFile('reconfiguration_policy')?.startsWith(`${dcosInstallDir}/`) ??
-      !start.flags.has('reconfiguration_policy')
+      agentStart.getFile('reconfiguration_policy')?.startsWith(`${dcosInstallDir}/`) ??
+      !agentStart.flags.has('reconfiguration_policy')
     const changes = info ? findRefusedIdentityChanges(info, nextIdentity, (isReplaced && defaultPolicy) || written) : []
-    const lostReservations = [...reserved].flatMap(([name, value]) => {
-      const total = nextIdentity.resources.get(name)
+    const lostReservations = [...reserved].flatMap(([resourceName, value]) => {
+      const totalAmount = nextIdentity.resources.get(resourceName)
       // Resource providers add disks of their own.
-      if (total === undefined || containsMesosValue(total, value)) return []
-      return { flag: 'resources', message: `frameworks have reserved ${formatMesosValue(value)} of ${name}` }
+      if (totalAmount === undefined || containsMesosValue(totalAmount, value)) return []
+      return { flag: 'resources', message: `frameworks have reserved ${formatMesosValue(value)} of ${resourceName}` }
     })
     return await collectProblems([
       (changes.length > 0 ? changes : lostReservations).map(({ flag, message }) => ({
         message,
-        fix: { edit: findFileToEdit(start, flag) },
+        fix: { edit: findFileToEdit(agentStart, flag) },
       })),
-      ...resources.map(
+      ...nextResources.map(
         async ({ disk }) =>
           disk?.isMount === true &&
-          (await start.probes.ask('isMounted', disk.root)) === undefined && {
+          (await agentStart.probes.ask('isMounted', disk.root)) === undefined && {
             message: `its disk ${disk.root} is not mounted`,
           },
       ),
@@ -111,63 +111,63 @@ function parseDomain(text: string): string {
 
 /** Follows Slave::initialize in apache/mesos src/slave/slave.cpp. What can't be worked out is taken to stay as it is. */
 function predictIdentity(
-  start: MesosStart,
+  mesosStart: MesosStart,
   resources: readonly AgentResource[],
   hostname: string | undefined,
   oldIdentity: AgentIdentity | undefined,
 ): AgentIdentity {
-  const { flags, unit } = start
+  const { flags, unit } = mesosStart
   const advertisedPort = flags.get('advertise_port') ?? unit.variables.get('LIBPROCESS_ADVERTISE_PORT')?.value
-  const sums = new Map(parseFlag(start, 'resources', () => sumResources(resources)))
-  const isGpus = ([name]: readonly [string, unknown]): boolean => /^gpus( |$)/.test(name)
+  const resourceTotals = new Map(parseFlag(mesosStart, 'resources', () => sumResources(resources)))
+  const isGpuResource = ([resourceName]: readonly [string, unknown]): boolean => /^gpus( |$)/.test(resourceName)
   const hasGpuIsolator = flags.get('isolation')?.includes('gpu/nvidia') === true
-  const namesGpus = resources.some(({ name }) => name === 'gpus')
-  if (!hasGpuIsolator && [...sums].some(isGpus))
-    throw new FlagError(start.blame('resources', 'has gpus, which need the isolator gpu/nvidia'))
-  if (hasGpuIsolator && !namesGpus)
-    for (const [name, gpus] of [...(oldIdentity?.resources ?? [])].filter(isGpus)) sums.set(name, gpus)
+  const declaresGpus = resources.some(({ name }) => name === 'gpus')
+  if (!hasGpuIsolator && [...resourceTotals].some(isGpuResource))
+    throw new FlagError(mesosStart.blame('resources', 'has gpus, which need the isolator gpu/nvidia'))
+  if (hasGpuIsolator && !declaresGpus)
+    for (const [name, gpus] of [...(oldIdentity?.resources ?? [])].filter(isGpuResource)) resourceTotals.set(name, gpus)
   // A hook may add attributes.
-  const keepsAttributes = oldIdentity && flags.has('hooks') && !start.isChanged('attributes')
+  const keepsAttributes = oldIdentity && flags.has('hooks') && !mesosStart.isChanged('attributes')
   return {
     hostname: hostname ?? oldIdentity?.hostname ?? '',
     port: Number(advertisedPort ?? flags.get('port') ?? defaultAgentPort),
-    domain: flags.has('domain') ? parseFlag(start, 'domain', parseDomain) : undefined,
-    resources: sums,
-    attributes: keepsAttributes ? oldIdentity.attributes : parseFlag(start, 'attributes', parseAttributesFlag),
+    domain: flags.has('domain') ? parseFlag(mesosStart, 'domain', parseDomain) : undefined,
+    resources: resourceTotals,
+    attributes: keepsAttributes ? oldIdentity.attributes : parseFlag(mesosStart, 'attributes', parseAttributesFlag),
   }
 }
 
-async function predictHostname(start: MesosStart): Promise<string | undefined> {
-  const { address } = await predictAddress(start)
-  const hostnameFlag = start.flags.get('hostname')
-  if (hostnameFlag !== undefined || !address || !isFlagOn(start, 'hostname_lookup', true))
+async function predictHostname(mesosStart: MesosStart): Promise<string | undefined> {
+  const { address } = await predictAddress(mesosStart)
+  const hostnameFlag = mesosStart.flags.get('hostname')
+  if (hostnameFlag !== undefined || !address || !isFlagOn(mesosStart, 'hostname_lookup', true))
     return hostnameFlag ?? (address || undefined)
-  return (await start.probes.ask('lookUp', 'hosts', address))?.trim().split(/\s+/)[1] ?? address
+  return (await mesosStart.probes.ask('lookUp', 'hosts', address))?.trim().split(/\s+/)[1] ?? address
 }
 
 /** Returns the resources of the flag, and those that Mesos detects in place of missing ones (Containerizer::resources). */
-async function predictResources(start: AgentStart): Promise<readonly AgentResource[]> {
-  const { flags, probes } = start
+async function predictResources(agentStart: AgentStart): Promise<readonly AgentResource[]> {
+  const { flags, probes } = agentStart
   const role = flags.get('default_role') ?? '*'
   const workDir = flags.get('work_dir') ?? '/'
   const givenResources = [
-    ...parseFlag(start, 'resources', text => parseResourcesFlag(text, role)),
-    ...(start.measuresDisks ? await predictMeasuredDisks(start, workDir, role) : []),
+    ...parseFlag(agentStart, 'resources', flagValue => parseResourcesFlag(flagValue, role)),
+    ...(agentStart.measuresDisks ? await predictMeasuredDisks(agentStart, workDir, role) : []),
   ]
   const measureHost = async (): Promise<readonly number[]> =>
     ((await probes.ask('measureHost')) ?? '').split(' ').map(Number)
-  const leaveFree = (kib: number, thresholdMib: number, freeMib: number): number =>
-    Math.floor(kib >= thresholdMib * 1024 ? kib / 1024 - freeMib : kib / 2048)
+  const getUsableMib = (totalKib: number, thresholdMib: number, reservedMib: number): number =>
+    Math.floor(totalKib >= thresholdMib * 1024 ? totalKib / 1024 - reservedMib : totalKib / 2048)
   const detectors = {
     cpus: async () => toScalar((await measureHost())[0] ?? 0),
-    mem: async () => toScalar(leaveFree((await measureHost())[1] ?? 0, 2048, 1024)),
-    disk: async () => toScalar(leaveFree((await measureDisk(start, workDir)).sizeKib, 10_240, 5120)),
+    mem: async () => toScalar(getUsableMib((await measureHost())[1] ?? 0, 2048, 1024)),
+    disk: async () => toScalar(getUsableMib((await measureDisk(agentStart, workDir)).sizeKib, 10_240, 5120)),
     ports: async () => toRanges([[31_000, 32_000]]),
   }
   const missing = Object.entries(detectors).filter(([name]) => !givenResources.some(resource => resource.name === name))
   return [
     ...givenResources,
-    ...(await Promise.all(missing.map(async ([name, detect]) => ({ name, role, value: await detect() })))),
+    ...(await Promise.all(missing.map(async ([name, detectAmount]) => ({ name, role, value: await detectAmount() })))),
   ]
 }
 
@@ -182,18 +182,18 @@ async function predictMeasuredDisks(
   workDir: string,
   role: string,
 ): Promise<readonly AgentResource[]> {
-  const [mounts, cache] = await Promise.all([
+  const [mountsText, cacheFileText] = await Promise.all([
     start.probes.ask('readFile', '/proc/mounts'),
     start.probes.ask('readFile', `${agentSettingsFiles.resources}.cache`),
   ])
   const cachedResources = parseFlag(start, 'resources', () =>
-    parseResourcesFlag(/^MESOS_RESOURCES='(.*)'$/m.exec(cache ?? '')?.[1] ?? '', role),
+    parseResourcesFlag(/^MESOS_RESOURCES='(.*)'$/m.exec(cacheFileText ?? '')?.[1] ?? '', role),
   )
-  const roots = [...(mounts ?? '').matchAll(/^\S+ (\/dcos\/volume\d+) /gm)].map(([, root = '']) => root)
+  const volumeRoots = [...(mountsText ?? '').matchAll(/^\S+ (\/dcos\/volume\d+) /gm)].map(([, root = '']) => root)
   const measure = async (path: string) => toScalar(Math.floor((await measureDisk(start, path)).freeKib / 1024) - 100)
   return Promise.all([
     measure(workDir).then(value => ({ name: 'disk', role, value })),
-    ...roots.map(async root => {
+    ...volumeRoots.map(async root => {
       const value = cachedResources.find(({ disk }) => disk?.root === root)?.value ?? (await measure(root))
       return { name: 'disk', role, disk: { root, isMount: true }, value }
     }),

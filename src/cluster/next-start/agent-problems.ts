@@ -25,25 +25,25 @@ const getRuntimeDir = ({ flags }: MesosStart): string => flags.get('runtime_dir'
 
 /** @param knownAgent how the leader knows the agent. It has no id there while it is not registered. */
 export function findAgentProblems(
-  start: AgentStart,
+  agentStart: AgentStart,
   knownAgent: { readonly address: string; readonly id: string | undefined },
 ): Promise<readonly StartProblem[]> {
-  const { flags, probes, unit } = start
-  const containerizers = listContainerizers(start)
+  const { flags, probes, unit } = agentStart
+  const containerizers = listContainerizers(agentStart)
   const workDir = flags.get('work_dir')
-  const folders = [
+  const writableFolders = [
     ...(workDir === undefined ? [] : [`${workDir}/meta`]),
-    getRuntimeDir(start),
+    getRuntimeDir(agentStart),
     ...(flags.has('image_providers') ? [flags.get('docker_store_dir') ?? '/tmp/mesos/store/docker'] : []),
   ]
   return collectProblems([
-    findMesosProblems(start, knownAgent.address),
-    ...folders.map(folder => requireWritableFolder(probes, unit.user, folder)),
-    ...['resource_provider_config_dir', 'csi_plugin_config_dir'].map(flag => requireFolder(start, flag)),
-    containerizers.includes('mesos') && findMesosContainerizerProblems(start),
-    containerizers.includes('docker') && findDockerProblem(start),
-    findCgroupProblems(start),
-    workDir !== undefined && findRecoveryProblems(start, `${workDir}/meta`, knownAgent.id),
+    findMesosProblems(agentStart, knownAgent.address),
+    ...writableFolders.map(folder => requireWritableFolder(probes, unit.user, folder)),
+    ...['resource_provider_config_dir', 'csi_plugin_config_dir'].map(flag => requireFolder(agentStart, flag)),
+    containerizers.includes('mesos') && findMesosContainerizerProblems(agentStart),
+    containerizers.includes('docker') && findDockerProblem(agentStart),
+    findCgroupProblems(agentStart),
+    workDir !== undefined && findRecoveryProblems(agentStart, `${workDir}/meta`, knownAgent.id),
   ])
 }
 
@@ -58,64 +58,64 @@ const isolatorsForLinuxLauncher = /^(filesystem\/linux|namespaces\/.*|linux\/dev
 const isolatorsForLinuxFilesystem = /^(namespaces\/.*|volume\/(image|secret|host_path)|linux\/devices|gpu\/nvidia)$/
 
 /** Follows MesosContainerizer::create in apache/mesos src/slave/containerizer/mesos/containerizer.cpp. */
-async function findMesosContainerizerProblems(start: MesosStart): Promise<FoundProblems> {
-  const { flags, probes, unit, blame, running, isChanged } = start
+async function findMesosContainerizerProblems(mesosStart: MesosStart): Promise<FoundProblems> {
+  const { flags, probes, unit, blame, running, isChanged } = mesosStart
   const isolators = listFlagWords(flags.get('isolation'))
   const hasLinuxLauncher = flags.get('launcher') !== 'posix'
   const launcherDir = flags.get('launcher_dir')
-  const findIsolatorFault = (name: string, index: number, modules: readonly string[]): string | false => {
+  const findIsolatorFault = (name: string, index: number, moduleNames: readonly string[]): string | false => {
     // Another version may have more isolators of its own. A module's name has no slash.
     const runningIsolators = listFlagWords(running?.get('isolation')).filter(isolator => isolator.includes('/'))
-    const isKnown = [...builtInIsolators, ...modules, ...runningIsolators].includes(name)
-    const rival = isolators
+    const isKnownIsolator = [...builtInIsolators, ...moduleNames, ...runningIsolators].includes(name)
+    const conflictingIsolator = isolators
       .slice(0, index)
       .find(other => [other, name].every(each => /^filesystem\/|^network\/(?!ports)/.test(each) && each[0] === name[0]))
-    if (!isKnown) return `names ${name}, which Mesos does not know`
+    if (!isKnownIsolator) return `names ${name}, which Mesos does not know`
     if (isolators.indexOf(name) < index) return `names ${name} twice`
-    if (rival) return `can't have both ${rival} and ${name}`
+    if (conflictingIsolator) return `can't have both ${conflictingIsolator} and ${name}`
     if (isolatorsForLinuxFilesystem.test(name) && !isolators.includes('filesystem/linux'))
       return `names ${name}, which needs filesystem/linux`
     return !hasLinuxLauncher && isolatorsForLinuxLauncher.test(name) && `names ${name}, which needs the launcher linux`
   }
-  const programs = [
-    ...(launcherDir === undefined ? [] : ['containerizer', 'executor'].map(name => `${launcherDir}/mesos-${name}`)),
+  const requiredPrograms = [
+    ...(launcherDir === undefined ? [] : ['containerizer', 'executor'].map(helper => `${launcherDir}/mesos-${helper}`)),
     ...(isolators.includes('docker/volume') ? ['dvdcli'] : []),
   ]
   return collectProblems([
-    readModules(start).then(({ names }) =>
+    readModules(mesosStart).then(({ names }) =>
       isChanged('isolation') || isChanged('launcher') || isChanged('modules') || flags.has('modules_dir')
         ? isolators
-            .flatMap((name, index) => findIsolatorFault(name, index, names) || [])
-            .map(fault => blame('isolation', fault))
+            .flatMap((isolatorName, index) => findIsolatorFault(isolatorName, index, names) || [])
+            .map(isolatorFault => blame('isolation', isolatorFault))
         : [],
     ),
     ['filesystem/linux', ...(/docker/i.test(flags.get('image_providers') ?? '') ? ['docker/runtime'] : [])]
       .filter(isolator => flags.has('image_providers') && !isolators.includes(isolator))
       .map(isolator => blame('image_providers', `needs the isolator ${isolator}`)),
-    ...programs.map(program => requireProgram(probes, unit.user, program, getSearchPath(unit))),
-    findCniProblems(start),
+    ...requiredPrograms.map(program => requireProgram(probes, unit.user, program, getSearchPath(unit))),
+    findCniProblems(mesosStart),
   ])
 }
 
 /** The isolator `network/cni`, which is on by default, skips a network that it can't read. But it needs its folders. */
-function findCniProblems(start: MesosStart): Promise<FoundProblems> | FoundProblems {
-  const config = 'network_cni_config_dir'
+function findCniProblems(mesosStart: MesosStart): Promise<FoundProblems> | FoundProblems {
+  const configFlag = 'network_cni_config_dir'
   const pluginsFlag = 'network_cni_plugins_dir'
-  const { flags, blame } = start
-  if (flags.has(config) === flags.has(pluginsFlag)) return requireFolder(start, config)
-  return flags.has(config)
-    ? blame(config, 'needs MESOS_NETWORK_CNI_PLUGINS_DIR')
+  const { flags, blame } = mesosStart
+  if (flags.has(configFlag) === flags.has(pluginsFlag)) return requireFolder(mesosStart, configFlag)
+  return flags.has(configFlag)
+    ? blame(configFlag, 'needs MESOS_NETWORK_CNI_PLUGINS_DIR')
     : blame(pluginsFlag, 'needs MESOS_NETWORK_CNI_CONFIG_DIR')
 }
 
 /** Recovery lists Docker's containers, and fails if the daemon does not answer (src/slave/containerizer/docker.cpp). */
 async function findDockerProblem({ flags, probes, unit }: MesosStart): Promise<FoundProblems> {
-  const docker = flags.get('docker') ?? 'docker'
-  const socket = `unix://${flags.get('docker_socket') ?? '/var/run/docker.sock'}`
+  const dockerProgram = flags.get('docker') ?? 'docker'
+  const socketUrl = `unix://${flags.get('docker_socket') ?? '/var/run/docker.sock'}`
   const { succeeds, output } = await runLikeUnit(
     probes,
     unit,
-    `${shellQuote(docker)} -H ${shellQuote(socket)} ps -q 2>&1`,
+    `${shellQuote(dockerProgram)} -H ${shellQuote(socketUrl)} ps -q 2>&1`,
   )
   if (succeeds) return undefined
   const message = `\`docker ps\` fails: ${output.split('\n')[0] || 'no answer within 20 s'}`
@@ -123,18 +123,18 @@ async function findDockerProblem({ flags, probes, unit }: MesosStart): Promise<F
 }
 
 /** Mesos 1.11 knows only version 1 of control groups. It mounts a controller itself if nothing else has taken it. */
-async function findCgroupProblems(start: MesosStart): Promise<FoundProblems> {
-  const { flags, probes, blame, isChanged } = start
-  const users = Object.entries({
-    isolation: listFlagWords(flags.get('isolation')).some(name => name.startsWith('cgroups')),
+async function findCgroupProblems(mesosStart: MesosStart): Promise<FoundProblems> {
+  const { flags, probes, blame, isChanged } = mesosStart
+  const flagsNeedingCgroups = Object.entries({
+    isolation: listFlagWords(flags.get('isolation')).some(isolator => isolator.startsWith('cgroups')),
     launcher: flags.get('launcher') === 'linux',
-    containerizers: listContainerizers(start).includes('docker'),
+    containerizers: listContainerizers(mesosStart).includes('docker'),
     agent_subsystems: flags.has('agent_subsystems'),
   }).flatMap(([flag, needsCgroups]) => (needsCgroups && isChanged(flag) ? [flag] : []))
-  if (users.length === 0) return undefined
-  const mounts = (await probes.ask('readFile', '/proc/mounts')) ?? ''
-  const isOnlyVersion2 = / cgroup2 /.test(mounts) && !/ cgroup /.test(mounts)
-  return isOnlyVersion2 && users.map(flag => blame(flag, 'needs cgroup v1, and this host has only v2'))
+  if (flagsNeedingCgroups.length === 0) return undefined
+  const mountsText = (await probes.ask('readFile', '/proc/mounts')) ?? ''
+  const isOnlyVersion2 = / cgroup2 /.test(mountsText) && !/ cgroup /.test(mountsText)
+  return isOnlyVersion2 && flagsNeedingCgroups.map(flag => blame(flag, 'needs cgroup v1, and this host has only v2'))
 }
 
 async function findRecoveryProblems(start: AgentStart, meta: string, id: string | undefined): Promise<FoundProblems> {
@@ -145,8 +145,8 @@ async function findRecoveryProblems(start: AgentStart, meta: string, id: string 
     probes.unpack('packContainers', runtimeDir),
   ])
   const isStrict = isFlagOn(start, 'strict', true)
-  const toProblems = (folder: string, files: readonly DamagedCheckpoint[]): readonly StartProblem[] =>
-    files
+  const toProblems = (folder: string, damagedFiles: readonly DamagedCheckpoint[]): readonly StartProblem[] =>
+    damagedFiles
       .filter(({ isAlwaysFatal }) => isAlwaysFatal || isStrict)
       .map(({ path }) => ({
         message: `its checkpoint ${folder}/${path} is damaged`,
@@ -156,11 +156,11 @@ async function findRecoveryProblems(start: AgentStart, meta: string, id: string 
   const registryDamage = findLevelDbDamage(`${meta}/slaves/latest/resource_provider_registry`, providerRegistry)
   if (registryDamage !== undefined) return [...damageProblems, { message: registryDamage }]
   if (damageProblems.length > 0 || id === undefined || info?.id === id) return damageProblems
-  const loss = 'so it would join as a new agent, without its tasks'
+  const consequenceText = 'so it would join as a new agent, without its tasks'
   if (running && running.get('work_dir') !== flags.get('work_dir'))
-    return blame('work_dir', `is no longer ${running.get('work_dir')}, ${loss}`)
+    return blame('work_dir', `is no longer ${running.get('work_dir')}, ${consequenceText}`)
   return {
-    message: `${meta}/slaves/latest does not hold its id ${id}, ${loss}`,
+    message: `${meta}/slaves/latest does not hold its id ${id}, ${consequenceText}`,
     fix: { words: 'see whether its disk is mounted', command: shell`ls -l ${`${meta}/slaves`}` },
   }
 }

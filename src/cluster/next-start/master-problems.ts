@@ -5,22 +5,22 @@ import type { MesosStart } from './mesos-start.ts'
 import { collectProblems, type FoundProblems, findLevelDbDamage, type StartProblem } from './problem.ts'
 
 export function findMasterProblems(
-  start: MesosStart,
+  mesosStart: MesosStart,
   { address, masterCount }: { readonly address: string; readonly masterCount: number },
 ): Promise<readonly StartProblem[]> {
-  const { flags, running, blame, isChanged } = start
-  const quorum = getQuorumSize(masterCount)
+  const { flags, running, blame, isChanged } = mesosStart
+  const expectedQuorum = getQuorumSize(masterCount)
   const port = flags.get('advertise_port') ?? flags.get('port') ?? '5050'
   const workDir = flags.get('work_dir')
   const oldWorkDir = running?.get('work_dir') ?? workDir
   return collectProblems([
-    findMesosProblems(start, address),
+    findMesosProblems(mesosStart, address),
     isChanged('quorum') &&
-      Number(flags.get('quorum') ?? quorum) !== quorum &&
-      blame('quorum', `is ${flags.get('quorum')}, and must be ${quorum} for this cluster`),
+      Number(flags.get('quorum') ?? expectedQuorum) !== expectedQuorum &&
+      blame('quorum', `is ${flags.get('quorum')}, and must be ${expectedQuorum} for this cluster`),
     port !== '5050' &&
       blame(flags.has('advertise_port') ? 'advertise_port' : 'port', `is ${port}, and DC/OS needs 5050`),
-    workDir !== undefined && findLogProblem(start, workDir, oldWorkDir !== workDir),
+    workDir !== undefined && findLogProblem(mesosStart, workDir, oldWorkDir !== workDir),
   ])
 }
 
@@ -30,9 +30,9 @@ async function findLogProblem(
   workDir: string,
   isMoved: boolean,
 ): Promise<FoundProblems> {
-  const folder = `${workDir}/replicated_log`
-  const { files } = await probes.unpack('packFolder', folder)
+  const logFolder = `${workDir}/replicated_log`
+  const { files } = await probes.unpack('packFolder', logFolder)
   if (files.size === 0) return isMoved && blame('work_dir', `is now ${workDir}, where there is no replicated log`)
-  const message = findLevelDbDamage(folder, files)
+  const message = findLevelDbDamage(logFolder, files)
   return message !== undefined && { message, fix: 'rebuild-log' }
 }

@@ -7,8 +7,8 @@ import type { HostProbes } from './probes.ts'
 import { collectProblems, type FoundProblems, requireWritableFolder, type StartProblem } from './problem.ts'
 
 /** Returns what is wrong with the flags as such. While there is something, nothing else can be worked out. */
-export function findInvalidFlags(start: MesosStart): readonly StartProblem[] {
-  const { role, flags, blame, isChanged } = start
+export function findInvalidFlags(mesosStart: MesosStart): readonly StartProblem[] {
+  const { role, flags, blame, isChanged } = mesosStart
   const requiredFlags = role === 'agent' ? ['work_dir', 'master'] : ['work_dir', 'zk', 'quorum']
   const exclusivePairs = [
     ['ip', 'ip_discovery_command'],
@@ -23,10 +23,10 @@ export function findInvalidFlags(start: MesosStart): readonly StartProblem[] {
     return expected === undefined || value.startsWith('file://') ? [] : [blame(flag, `${valueText}must be ${expected}`)]
   })
   return [
-    ...start.problems,
+    ...mesosStart.problems,
     ...valueProblems,
     ...requiredFlags
-      .filter(flag => !flags.has(flag) && start.running?.has(flag))
+      .filter(flag => !flags.has(flag) && mesosStart.running?.has(flag))
       .map(flag => blame(flag, 'is no longer set')),
     ...exclusivePairs
       .filter(pair => pair.every(flag => flags.has(flag)))
@@ -34,24 +34,24 @@ export function findInvalidFlags(start: MesosStart): readonly StartProblem[] {
   ]
 }
 
-/** @param address the one under which the cluster knows this node */
-export function findMesosProblems(start: MesosStart, address: string): Promise<readonly StartProblem[]> {
-  const { flags, probes, unit } = start
-  const folders = ['work_dir', 'log_dir'].flatMap(flag => flags.get(flag) ?? [])
+/** @param knownAddress the one under which the cluster knows this node */
+export function findMesosProblems(mesosStart: MesosStart, knownAddress: string): Promise<readonly StartProblem[]> {
+  const { flags, probes, unit } = mesosStart
+  const writableFolders = ['work_dir', 'log_dir'].flatMap(folderFlag => flags.get(folderFlag) ?? [])
   return collectProblems([
-    findAddressProblem(start, address),
-    findZookeeperProblem(start),
-    findModuleProblems(start),
-    findAuthenticationProblems(start),
-    findTlsProblems(start),
-    ...folders.map(folder => requireWritableFolder(probes, unit.user, folder)),
+    findAddressProblem(mesosStart, knownAddress),
+    findZookeeperProblem(mesosStart),
+    findModuleProblems(mesosStart),
+    findAuthenticationProblems(mesosStart),
+    findTlsProblems(mesosStart),
+    ...writableFolders.map(folder => requireWritableFolder(probes, unit.user, folder)),
   ])
 }
 
 /** The leader refuses an agent that returns from another address (Master::_reregisterSlave). */
-async function findAddressProblem(start: MesosStart, knownAddress: string): Promise<FoundProblems> {
-  const { flags, running, blame } = start
-  const { flag, address } = await predictAddress(start)
+async function findAddressProblem(mesosStart: MesosStart, knownAddress: string): Promise<FoundProblems> {
+  const { flags, running, blame } = mesosStart
+  const { flag, address } = await predictAddress(mesosStart)
   if (address === '') return blame(flag, 'fails, or prints nothing')
   if (address !== undefined && address !== knownAddress)
     return blame(flag, `gives the address ${JSON.stringify(address.slice(0, 60))}, not ${knownAddress}`)
@@ -66,8 +66,8 @@ export async function probeConnections(
   targets: readonly ProbeTarget[],
 ): Promise<readonly (string | undefined)[]> {
   const output = await probes.ask('probePorts', ...targets.map(toProbeArgument))
-  const network = parseHostNetwork('', output ?? '')
-  return targets.map(target => network.getOutcome(target))
+  const hostNetwork = parseHostNetwork('', output ?? '')
+  return targets.map(target => hostNetwork.getOutcome(target))
 }
 
 /** ZooKeeper's C client does not start while one of the names is unknown (zookeeper.c, getaddrs). */
@@ -75,9 +75,9 @@ async function findZookeeperProblem({ role, flags, running, probes, blame }: Mes
   const flag = role === 'agent' ? 'master' : 'zk'
   const url = parseZookeeperUrl(flags.get(flag) ?? '')
   if (!url) return undefined
-  const path = parseZookeeperUrl(running?.get(flag) ?? '')?.path ?? url.path
-  if (url.path.replace(/\/$/, '') !== path.replace(/\/$/, ''))
-    return blame(flag, `names the znode ${url.path}, and the cluster is at ${path}`)
+  const currentZnodePath = parseZookeeperUrl(running?.get(flag) ?? '')?.path ?? url.path
+  if (url.path.replace(/\/$/, '') !== currentZnodePath.replace(/\/$/, ''))
+    return blame(flag, `names the znode ${url.path}, and the cluster is at ${currentZnodePath}`)
   const targets = url.servers.map(server => {
     const [host = '', port] = server.split(':')
     return { host, port: Number(port), greeting: 'srvr' }
@@ -118,10 +118,10 @@ export async function readModules({
   const folder = flags.get('modules_dir')
   const listing = folder === undefined ? '' : await probes.ask('listFolder', folder)
   if (listing === undefined) return { names: [], problems: [blame('modules_dir', `names ${folder}, which is missing`)] }
-  const files = listing.split('\n').flatMap(name => (name === '' ? [] : [`${folder}/${name}`]))
+  const files = listing.split('\n').flatMap(fileName => (fileName === '' ? [] : [`${folder}/${fileName}`]))
   const texts = await Promise.all(files.map(async file => [file, (await probes.ask('readFile', file)) ?? ''] as const))
   const manifests = [...texts, ['MESOS_MODULES', flags.get('modules') ?? '{}'] as const].map(
-    ([source, text]) => [source, manifestSchema.safeParse(parseJsonObject(text)).data] as const,
+    ([sourceName, manifestText]) => [sourceName, manifestSchema.safeParse(parseJsonObject(manifestText)).data] as const,
   )
   const libraries = manifests.flatMap(([, manifest]) => manifest?.libraries ?? [])
   const problems = await collectProblems([
@@ -135,23 +135,23 @@ export async function readModules({
   return { names: libraries.flatMap(({ modules }) => modules.map(({ name }) => name)), problems }
 }
 
-async function findModuleProblems(start: MesosStart): Promise<FoundProblems> {
-  const { names, problems } = await readModules(start)
+async function findModuleProblems(mesosStart: MesosStart): Promise<FoundProblems> {
+  const { names, problems } = await readModules(mesosStart)
   if (problems.length > 0) return problems
-  return [...moduleFlags].flatMap(([flag, builtIn]) =>
-    listFlagWords(start.flags.get(flag))
-      .filter(name => !builtIn.includes(name) && !names.includes(name))
-      .map(name => start.blame(flag, `names ${name}, and no such module is loaded`)),
+  return [...moduleFlags].flatMap(([flag, builtInNames]) =>
+    listFlagWords(mesosStart.flags.get(flag))
+      .filter(moduleName => !builtInNames.includes(moduleName) && !names.includes(moduleName))
+      .map(moduleName => mesosStart.blame(flag, `names ${moduleName}, and no such module is loaded`)),
   )
 }
 
 async function findAuthenticationProblems(start: MesosStart): Promise<FoundProblems> {
   const { role, flags, probes, blame } = start
-  const credentials = role === 'agent' ? 'http_credentials' : 'credentials'
+  const credentialsFlag = role === 'agent' ? 'http_credentials' : 'credentials'
   const usesPasswords = (flags.get('http_authenticators') ?? 'basic') === 'basic'
-  const requirements = [
+  const flagDependencies = [
     ...(usesPasswords ? ['readonly', 'readwrite'] : []).map(
-      realm => [`authenticate_http_${realm}`, credentials] as const,
+      realm => [`authenticate_http_${realm}`, credentialsFlag] as const,
     ),
     ['authenticate_http_executors', 'jwt_secret_key'],
     ['authenticate_http_frameworks', 'http_framework_authenticators'],
@@ -160,13 +160,13 @@ async function findAuthenticationProblems(start: MesosStart): Promise<FoundProbl
     ),
   ] as const
   return collectProblems([
-    requirements
+    flagDependencies
       .filter(([flag, neededFlag]) => start.isChanged(flag) && isFlagOn(start, flag) && !flags.has(neededFlag))
       .map(([flag, neededFlag]) => blame(flag, `needs MESOS_${neededFlag.toUpperCase()}`)),
-    ...['credential', credentials, 'jwt_secret_key'].map(async flag => {
-      const path = flags.get(flag)?.replace('file://', '')
-      if (path === undefined || (await probes.ask('fileMatches', path, '.')) !== undefined) return undefined
-      return blame(flag, `names ${path}, which is missing or empty`)
+    ...['credential', credentialsFlag, 'jwt_secret_key'].map(async flag => {
+      const secretFile = flags.get(flag)?.replace('file://', '')
+      if (secretFile === undefined || (await probes.ask('fileMatches', secretFile, '.')) !== undefined) return undefined
+      return blame(flag, `names ${secretFile}, which is missing or empty`)
     }),
   ])
 }
@@ -176,13 +176,13 @@ function findTlsProblems({ unit, probes }: MesosStart): Promise<FoundProblems> |
   const sslSetting = unit.variables.get('LIBPROCESS_SSL_ENABLED')
   if (!sslSetting || !isMesosFlagOn(sslSetting.value)) return undefined
   return collectProblems(
-    ['KEY', 'CERT', 'CA'].map(async kind => {
-      const name = `LIBPROCESS_SSL_${kind}_FILE`
-      const { value: path, file } = unit.variables.get(name) ?? { ...sslSetting, value: undefined }
+    ['KEY', 'CERT', 'CA'].map(async pemKind => {
+      const name = `LIBPROCESS_SSL_${pemKind}_FILE`
+      const { value: pemPath, file } = unit.variables.get(name) ?? { ...sslSetting, value: undefined }
       const fix = file === undefined ? undefined : { edit: file }
-      if (path === undefined) return kind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${name}`, fix }
-      const isPem = (await probes.ask('fileMatches', path, '-----BEGIN ')) !== undefined
-      return !isPem && { message: `${name} names ${path}, which is missing or no PEM file`, fix }
+      if (pemPath === undefined) return pemKind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${name}`, fix }
+      const isPem = (await probes.ask('fileMatches', pemPath, '-----BEGIN ')) !== undefined
+      return !isPem && { message: `${name} names ${pemPath}, which is missing or no PEM file`, fix }
     }),
   )
 }

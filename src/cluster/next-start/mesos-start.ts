@@ -36,8 +36,8 @@ function listFlags(
     label.startsWith('MESOS_') ? [[label.slice('MESOS_'.length).toLowerCase(), { ...setting, label }]] : [],
   )
   const argumentFlags = args.flatMap((arg): [string, Flag][] => {
-    const [, negation, name, value = negation ? 'false' : 'true'] = /^--(no-)?(\w+)(?:=(.*))?$/s.exec(arg) ?? []
-    return name === undefined || value.includes('$') ? [] : [[name, { value, label: `--${name}` }]]
+    const [, negation, flagName, value = negation ? 'false' : 'true'] = /^--(no-)?(\w+)(?:=(.*))?$/s.exec(arg) ?? []
+    return flagName === undefined || value.includes('$') ? [] : [[flagName, { value, label: `--${flagName}` }]]
   })
   return [...new Map([...variableFlags, ...argumentFlags])]
 }
@@ -51,26 +51,26 @@ const pathFlags: ReadonlySet<string> = new Set(
 const detectFaultDomain = `${dcosInstallDir}/bin/detect_fault_domain`
 
 export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes: HostProbes): Promise<MesosStart> {
-  const command = unit.commands.at(-1)
-  const rawFlags = listFlags(unit.variables, command?.args ?? [])
-  const nextFlags = new Map(rawFlags.map(([name, flag]) => [getCanonicalFlagName(name), flag]))
-  const process = unit.mainProcess
-  const environment = [...(process?.environment ?? [])].map(([name, value]) => [name, { value }] as const)
+  const startCommand = unit.commands.at(-1)
+  const rawFlags = listFlags(unit.variables, startCommand?.args ?? [])
+  const nextFlags = new Map(rawFlags.map(([flagName, flag]) => [getCanonicalFlagName(flagName), flag]))
+  const runningProcess = unit.mainProcess
+  const environment = [...(runningProcess?.environment ?? [])].map(([name, value]) => [name, { value }] as const)
   const running =
-    process &&
-    new Map(listFlags(environment, process.argv).map(([name, { value }]) => [getCanonicalFlagName(name), value]))
-  const blame = (flag: string, message: string): StartProblem => {
-    const { label = `MESOS_${flag.toUpperCase()}`, file = undefined } = nextFlags.get(flag) ?? {}
+    runningProcess &&
+    new Map(listFlags(environment, runningProcess.argv).map(([name, { value }]) => [getCanonicalFlagName(name), value]))
+  const blame = (flagName: string, message: string): StartProblem => {
+    const { label = `MESOS_${flagName.toUpperCase()}`, file = undefined } = nextFlags.get(flagName) ?? {}
     return { message: `${label} ${message}`, fix: file === undefined ? undefined : { edit: file } }
   }
-  const flags = new Map([...nextFlags].map(([name, { value }]) => [name, value]))
-  const readFlagFile = async (flag: string, value: string): Promise<StartProblem | undefined> => {
-    const isFile = value.startsWith('file://') || (value.startsWith('/') && isJsonFlag(role, flag))
-    if (!isFile || pathFlags.has(flag)) return undefined
-    const path = value.replace('file://', '')
-    const text = await probes.ask('readFile', path)
-    if (text === undefined) return blame(flag, `names ${path}, which is missing`)
-    flags.set(flag, text)
+  const flags = new Map([...nextFlags].map(([flagName, { value }]) => [flagName, value]))
+  const readFlagFile = async (flagName: string, flagValue: string): Promise<StartProblem | undefined> => {
+    const isFile = flagValue.startsWith('file://') || (flagValue.startsWith('/') && isJsonFlag(role, flagName))
+    if (!isFile || pathFlags.has(flagName)) return undefined
+    const flagFile = flagValue.replace('file://', '')
+    const fileContent = await probes.ask('readFile', flagFile)
+    if (fileContent === undefined) return blame(flagName, `names ${flagFile}, which is missing`)
+    flags.set(flagName, fileContent)
     return undefined
   }
   const detectDomain = async (): Promise<undefined> => {
@@ -85,11 +85,11 @@ export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes
   }
   const problems = await collectProblems([
     rawFlags
-      .map(([name, { label }]) => ({ flag: getCanonicalFlagName(name), label }))
+      .map(([flagName, { label }]) => ({ flag: getCanonicalFlagName(flagName), label }))
       .filter(({ flag, label }) => nextFlags.get(flag)?.label !== label)
       .map(({ flag, label }) => blame(flag, `and ${label} are the same flag`)),
-    ...[...flags].map(([flag, value]) => readFlagFile(flag, value)),
-    posix.basename(command?.program ?? '') === 'start_mesos.sh' && detectDomain(),
+    ...[...flags].map(([flagName, flagValue]) => readFlagFile(flagName, flagValue)),
+    posix.basename(startCommand?.program ?? '') === 'start_mesos.sh' && detectDomain(),
   ])
   const isChanged = (flag: string): boolean => running === undefined || running.get(flag) !== flags.get(flag)
   return { role, unit, probes, flags, running, problems, isChanged, blame, getFile: flag => nextFlags.get(flag)?.file }
@@ -113,9 +113,9 @@ export async function predictAddress({
 }: MesosStart): Promise<{ readonly flag: string; readonly address: string | undefined }> {
   const advertisedIp = flags.get('advertise_ip') ?? unit.variables.get('LIBPROCESS_ADVERTISE_IP')?.value
   if (advertisedIp !== undefined) return { flag: 'advertise_ip', address: advertisedIp }
-  const command = flags.get('ip_discovery_command')
-  if (command === undefined)
+  const discoveryCommand = flags.get('ip_discovery_command')
+  if (discoveryCommand === undefined)
     return { flag: 'ip', address: flags.get('ip') ?? unit.variables.get('LIBPROCESS_IP')?.value }
-  const { succeeds, output } = await runLikeUnit(probes, unit, command)
+  const { succeeds, output } = await runLikeUnit(probes, unit, discoveryCommand)
   return { flag: 'ip_discovery_command', address: succeeds ? output : '' }
 }

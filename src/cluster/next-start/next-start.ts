@@ -36,9 +36,9 @@ export async function readNextStart(host: Pick<Host, 'run'>, reinstalls: boolean
     maxBytes: 64 * 1024 * 1024,
   })
   if (result.exit !== 0) throw new OperationError(formatScriptFailureReason(result))
-  const node = parseUnitStarts(result.stdout, (name, setting) => !(reinstalls && isLostOnReinstall(name, setting)))
-  if (!node) throw new OperationError('systemd does not say how it starts the services')
-  const unit = node.units.find(({ name }) => mesosUnitNames.includes(name))
+  const nodeUnits = parseUnitStarts(result.stdout, (name, setting) => !(reinstalls && isLostOnReinstall(name, setting)))
+  if (!nodeUnits) throw new OperationError('systemd does not say how it starts the services')
+  const unit = nodeUnits.units.find(({ name }) => mesosUnitNames.includes(name))
   if (!unit) return undefined
   const probes = new HostProbes(host)
   const start = await resolveMesosStart(unit.name === dcosUnits.mesosMaster ? 'master' : 'agent', unit, probes)
@@ -49,32 +49,32 @@ export async function readNextStart(host: Pick<Host, 'run'>, reinstalls: boolean
   }
   const measuresDisks =
     unit.commands.some(({ program }) => program.endsWith('/make_disk_resources.py')) &&
-    !node.hasEnvironmentFile(agentSettingsFiles.resources)
-  return { ...node, reinstalls, mesos: { ...start, readCheckpoints, measuresDisks } }
+    !nodeUnits.hasEnvironmentFile(agentSettingsFiles.resources)
+  return { ...nodeUnits, reinstalls, mesos: { ...start, readCheckpoints, measuresDisks } }
 }
 
 /**
  * True for a part of an agent's identity that somebody set by hand below /opt/mesosphere. There, DC/OS itself sets only
  * ports and `public_ip:true` (dcos/dcos gen/dcos-config.yaml).
  */
-const isLostOnReinstall = (name: string, { file = '', value }: Setting): boolean =>
+const isLostOnReinstall = (variableName: string, { file = '', value }: Setting): boolean =>
   file.startsWith(`${dcosInstallDir}/`) &&
   value !== 'public_ip:true' &&
-  (/^MESOS_(ATTRIBUTES|HOSTNAME|PORT|DOMAIN|ADVERTISE_\w+)$/.test(name) ||
-    (name === 'MESOS_RESOURCES' && file.endsWith('-extras')))
+  (/^MESOS_(ATTRIBUTES|HOSTNAME|PORT|DOMAIN|ADVERTISE_\w+)$/.test(variableName) ||
+    (variableName === 'MESOS_RESOURCES' && file.endsWith('-extras')))
 
 export interface UnitProblem extends StartProblem {
   readonly unit: string
 }
 
-/** Returns the problems of all units, and those that `findInMesos` finds once the flags of Mesos are valid. */
+/** Returns the problems of all units, and those that `findMesosProblems` finds once the flags of Mesos are valid. */
 export async function findStartProblems(
   { units, reinstalls, mesos }: NextStart,
-  findInMesos: () => Promise<readonly StartProblem[]>,
+  findMesosProblems: () => Promise<readonly StartProblem[]>,
 ): Promise<readonly UnitProblem[]> {
   const flagProblems = findInvalidFlags(mesos)
   const [mesosProblems, ...unitProblems] = await Promise.all([
-    flagProblems.length > 0 ? flagProblems : findInMesos(),
+    flagProblems.length > 0 ? flagProblems : findMesosProblems(),
     ...units.map(unit => findUnitProblems(mesos.probes, unit, reinstalls)),
   ])
   // The flags of a unit that is masked or lacks a file are wrong only for that reason.

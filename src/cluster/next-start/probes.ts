@@ -54,13 +54,13 @@ export class HostProbes {
   }
 
   /** Returns the output of a probe, or undefined if it fails. */
-  async ask(name: ProbeName, ...args: readonly string[]): Promise<string | undefined> {
-    const { exit, output } = await this.askForExit(name, ...args)
+  async ask(probeName: ProbeName, ...args: readonly string[]): Promise<string | undefined> {
+    const { exit, output } = await this.askForExit(probeName, ...args)
     return exit === 0 ? output.toString() : undefined
   }
 
-  askForExit(name: ProbeName, ...args: readonly string[]): Promise<ProbeAnswer> {
-    const call = [name, ...args.map(shellQuote)].join(' ')
+  askForExit(probeName: ProbeName, ...args: readonly string[]): Promise<ProbeAnswer> {
+    const call = [probeName, ...args.map(shellQuote)].join(' ')
     const cachedAnswer = this.#answers.get(call)
     if (cachedAnswer) return cachedAnswer
     const answer = Promise.withResolvers<ProbeAnswer>()
@@ -71,17 +71,17 @@ export class HostProbes {
   }
 
   /** Returns the entries that a probe packs. A folder that does not exist has none. */
-  async unpack(name: ProbeName & `pack${string}`, folder: string): Promise<FolderContents> {
+  async unpack(probeName: ProbeName & `pack${string}`, folder: string): Promise<FolderContents> {
     const contents = { files: new Map<string, Buffer>(), links: new Map<string, string>(), folders: new Set<string>() }
-    const { output } = await this.askForExit(name, folder)
+    const { output } = await this.askForExit(probeName, folder)
     if (output.length === 0) return contents
-    const tar = gunzipSync(output, { maxOutputLength: maxAnswerBytes })
-    for await (const entry of readTarEntries(Readable.from([tar]))) {
-      const { name: path, type, linkname } = entry.header
-      const bytes = await buffer(entry)
-      if (type === 'directory') contents.folders.add(path.replace(/\/$/, ''))
-      else if (type === 'symlink') contents.links.set(path, linkname ?? '')
-      else contents.files.set(path, bytes)
+    const tarBytes = gunzipSync(output, { maxOutputLength: maxAnswerBytes })
+    for await (const tarEntry of readTarEntries(Readable.from([tarBytes]))) {
+      const { name: entryPath, type, linkname } = tarEntry.header
+      const fileBytes = await buffer(tarEntry)
+      if (type === 'directory') contents.folders.add(entryPath.replace(/\/$/, ''))
+      else if (type === 'symlink') contents.links.set(entryPath, linkname ?? '')
+      else contents.files.set(entryPath, fileBytes)
     }
     return contents
   }
@@ -99,8 +99,8 @@ export class HostProbes {
       })
       const answers = ran.stdout.trimEnd().split('\n')
       if (ran.exit !== 0 || answers.length !== batch.length) throw new OperationError(formatScriptFailureReason(ran))
-      for (const [index, line] of answers.entries()) {
-        const bytes = Buffer.from(line, 'base64')
+      for (const [index, base64Line] of answers.entries()) {
+        const bytes = Buffer.from(base64Line, 'base64')
         batch[index]?.answer.resolve({ exit: Number(bytes.subarray(-4).toString()), output: bytes.subarray(0, -4) })
       }
     } catch (error) {

@@ -24,8 +24,8 @@ export type FoundProblems = StartProblem | readonly StartProblem[] | false | und
 
 /** Runs rules side by side, so that their probes share a script. */
 export const collectProblems = async (
-  rules: readonly (FoundProblems | Promise<FoundProblems>)[],
-): Promise<readonly StartProblem[]> => (await Promise.all(rules)).flatMap(problems => problems || [])
+  ruleResults: readonly (FoundProblems | Promise<FoundProblems>)[],
+): Promise<readonly StartProblem[]> => (await Promise.all(ruleResults)).flatMap(problems => problems || [])
 
 /** What systemd sets unless the unit does (systemd.exec(5)). */
 const defaultSearchPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
@@ -38,7 +38,7 @@ export async function runLikeUnit(
   unit: UnitStart,
   command: string,
 ): Promise<{ readonly succeeds: boolean; readonly output: string }> {
-  const exports = [...unit.variables].map(([name, { value }]) => `export ${name}=${shellQuote(value)}`)
+  const exports = [...unit.variables].map(([variableName, { value }]) => `export ${variableName}=${shellQuote(value)}`)
   const script = [`export PATH=${defaultSearchPath}`, ...exports, `exec /bin/sh -c ${shellQuote(command)} </dev/null`]
   const { exit, output } = await probes.askForExit('runAs', unit.user, script.join('\n'))
   return { succeeds: exit === 0, output: output.toString().trim() }

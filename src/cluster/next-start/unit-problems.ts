@@ -25,7 +25,7 @@ export async function findUnitProblems(
   if (get('LoadState') !== 'loaded') return [{ message: `its unit is ${get('LoadState')}` }]
   const directory = get('WorkingDirectory')
   const conditions = [...unit.conditions, ...(directory.startsWith('/') ? [{ path: directory, mustExist: true }] : [])]
-  const openFiles = mainProcess?.openFiles ?? 0
+  const openFileCount = mainProcess?.openFiles ?? 0
   const [accountProblems, otherProblems] = await Promise.all([
     collectProblems([requireAccount(probes, 'passwd', user), requireAccount(probes, 'group', get('Group'))]),
     collectProblems([
@@ -34,14 +34,14 @@ export async function findUnitProblems(
           message: "its unit files have changed, and can't be checked until systemd has read them",
           fix: { words: 'let systemd read them', command: shell`systemctl daemon-reload` },
         },
-      unit.missingFiles.map(file => ({ message: `its environment file ${file} is missing` })),
+      unit.missingFiles.map(environmentFile => ({ message: `its environment file ${environmentFile} is missing` })),
       /^\d+$/.test(get('LimitNOFILE')) &&
-        Number(get('LimitNOFILE')) < openFiles && {
-          message: `LimitNOFILE is ${get('LimitNOFILE')}, and it has ${openFiles} files open`,
+        Number(get('LimitNOFILE')) < openFileCount && {
+          message: `LimitNOFILE is ${get('LimitNOFILE')}, and it has ${openFileCount} files open`,
         },
       ...conditions.map(async ({ path, mustExist }) => {
-        const exists = (await probes.ask('exists', path)) !== undefined
-        return exists !== mustExist && { message: `${path} ${mustExist ? 'is missing' : 'keeps it from starting'}` }
+        const pathExists = (await probes.ask('exists', path)) !== undefined
+        return pathExists !== mustExist && { message: `${path} ${mustExist ? 'is missing' : 'keeps it from starting'}` }
       }),
       findFailedDependencies(probes, unit),
       ...unit.commands.map(command => findCommandProblem(probes, unit, command)),
@@ -61,7 +61,7 @@ async function requireAccount(probes: HostProbes, database: 'passwd' | 'group', 
 async function findFailedDependencies(probes: HostProbes, { get }: UnitStart): Promise<FoundProblems> {
   const neededUnits = `${get('Requires')} ${get('Requisite')}`
     .split(' ')
-    .filter(name => /^\w.*\.(service|mount)$/.test(name))
+    .filter(unitName => /^\w.*\.(service|mount)$/.test(unitName))
   if (neededUnits.length === 0) return undefined
   return parseShownUnits((await probes.ask('showUnits', ...neededUnits)) ?? '').flatMap(dependency => {
     const state = dependency.get('LoadState') === 'loaded' ? dependency.get('ActiveState') : dependency.get('LoadState')
@@ -77,16 +77,16 @@ const readOnlyPrograms = /^(\/usr)?\/s?bin\/(ping|test|false|mountpoint)$|^\/opt
 async function findCommandProblem(probes: HostProbes, unit: UnitStart, command: UnitCommand): Promise<FoundProblems> {
   const { program, args, mayFail } = command
   if (mayFail) return undefined
-  const isMain = command === unit.commands.at(-1)
+  const isMainCommand = command === unit.commands.at(-1)
   // With PermissionsStartOnly, as in DC/OS, root runs the commands before the main one.
-  const programCheck = requireProgram(probes, isMain ? unit.user : 'root', program, getSearchPath(unit))
+  const programCheck = requireProgram(probes, isMainCommand ? unit.user : 'root', program, getSearchPath(unit))
   const line = [program, ...args].map(shellQuoteIfNeeded).join(' ')
-  const isTried = readOnlyPrograms.test(program) && !line.includes('$')
+  const isSafeToTry = readOnlyPrograms.test(program) && !line.includes('$')
   // Root gets no variable from a file that the service's user may own, but for the one that check-time reads.
   const variables = new Map([...unit.variables].filter(([name]) => name === 'ENABLE_CHECK_TIME'))
-  const trialRun = isTried ? runLikeUnit(probes, { ...unit, user: 'root', variables }, line) : undefined
-  const [problem, trialResult] = await Promise.all([programCheck, trialRun])
-  if (problem || trialResult?.succeeds !== false) return problem
+  const trialRun = isSafeToTry ? runLikeUnit(probes, { ...unit, user: 'root', variables }, line) : undefined
+  const [programProblem, trialResult] = await Promise.all([programCheck, trialRun])
+  if (programProblem || trialResult?.succeeds !== false) return programProblem
   return { message: `it waits for \`${line}\`, which fails`, fix: { words: 'see why', command: splitCommand(line) } }
 }
 
@@ -102,26 +102,26 @@ async function findProcessProblems(
   // A script may have added to the PATH that systemd gave it.
   const isPathChanged = unit.variables.has('PATH') && unit.mainProcess?.environment.get('PATH') !== getSearchPath(unit)
   const searchPath = (isPathChanged ? undefined : process.environment.get('PATH')) ?? getSearchPath(unit)
-  const run = (command: string) => runLikeUnit(probes, unit, `PATH=${shellQuote(searchPath)} ${command} 2>&1`)
+  const runInUnit = (command: string) => runLikeUnit(probes, unit, `PATH=${shellQuote(searchPath)} ${command} 2>&1`)
   const isJava = process.name === 'java'
   const isMesos = mesosUnitNames.includes(unit.name) && process.argv.join() === unit.mainProcess?.argv.join()
-  const jars = isJava ? args.flatMap(arg => arg.split(':')).filter(path => /^\/[^*]+\.jar$/.test(path)) : []
-  const [programProblem, java, libraries, missingJars] = await Promise.all([
+  const jarPaths = isJava ? args.flatMap(arg => arg.split(':')).filter(path => /^\/[^*]+\.jar$/.test(path)) : []
+  const [programProblem, javaVersionResult, lddResult, missingJars] = await Promise.all([
     requireProgram(probes, unit.user, program, searchPath),
-    isJava ? run(`${shellQuote(program)} -XX:-UsePerfData -version`) : undefined,
-    isMesos ? run(`ldd ${shellQuote(program)}`) : undefined,
+    isJava ? runInUnit(`${shellQuote(program)} -XX:-UsePerfData -version`) : undefined,
+    isMesos ? runInUnit(`ldd ${shellQuote(program)}`) : undefined,
     collectProblems(
-      jars.map(async jar => (await probes.ask('exists', jar)) === undefined && { message: `${jar} is missing` }),
+      jarPaths.map(async jar => (await probes.ask('exists', jar)) === undefined && { message: `${jar} is missing` }),
     ),
   ])
   if (programProblem) return programProblem
   // Java first repeats the options from its variables, which may hold passwords.
-  const errorLine = java?.output.split('\n').find(line => !line.includes('Picked up '))
-  if (java?.succeeds === false) return { message: `\`${program} -version\` fails: ${errorLine}` }
-  const libraryErrors = (libraries?.output ?? '').split('\n').flatMap(line => {
-    const [, name] = /^\s*(\S+) => not found$/.exec(line) ?? []
+  const javaErrorLine = javaVersionResult?.output.split('\n').find(line => !line.includes('Picked up '))
+  if (javaVersionResult?.succeeds === false) return { message: `\`${program} -version\` fails: ${javaErrorLine}` }
+  const libraryErrors = (lddResult?.output ?? '').split('\n').flatMap(lddLine => {
+    const [, name] = /^\s*(\S+) => not found$/.exec(lddLine) ?? []
     const [, error] =
-      /(?:error while loading shared libraries|^\S+): (\S+: .*(?:too short|ELF|not found).*)/.exec(line) ?? []
+      /(?:error while loading shared libraries|^\S+): (\S+: .*(?:too short|ELF|not found).*)/.exec(lddLine) ?? []
     return name ? `the library ${name} is missing` : error ? `a library can't be loaded: ${error}` : []
   })
   return [...missingJars, ...libraryErrors.map(message => ({ message }))]

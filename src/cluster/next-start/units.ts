@@ -47,50 +47,50 @@ export interface NodeUnits {
 /** Returns undefined if systemd has shown no unit. */
 export function parseUnitStarts(
   output: string,
-  isKept: (name: string, setting: Setting) => boolean,
+  isVariableKept: (variableName: string, setting: Setting) => boolean,
 ): NodeUnits | undefined {
-  const sections = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, kind, , key]) =>
-    `${kind} ${key}`.trimEnd(),
+  const sectionsByName = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, sectionKind, , sectionKey]) =>
+    `${sectionKind} ${sectionKey}`.trimEnd(),
   )
-  const getSections = (name: string): readonly string[] =>
-    (sections.get(name) ?? []).map(([, , text = '']) => Buffer.from(text, 'base64').toString())
-  const getSection = (name: string): string => getSections(name)[0] ?? ''
+  const getSections = (sectionName: string): readonly string[] =>
+    (sectionsByName.get(sectionName) ?? []).map(([, , base64Text = '']) => Buffer.from(base64Text, 'base64').toString())
+  const getSection = (sectionName: string): string => getSections(sectionName)[0] ?? ''
   const shownUnits = parseShownUnits(getSection('units'))
   if (shownUnits.length === 0) return undefined
-  const version = Number(/\d+/.exec(getSection('systemd'))?.[0] ?? 219)
-  const members = [...getSection('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
-  const conditions = [...getSection('conditions').matchAll(/^([^:\n]+):\w+Path(?:Exists|Is\w+)=(!?)(\/.*)$/gm)]
+  const systemdVersion = Number(/\d+/.exec(getSection('systemd'))?.[0] ?? 219)
+  const cgroupMatches = [...getSection('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
+  const conditionMatches = [...getSection('conditions').matchAll(/^([^:\n]+):\w+Path(?:Exists|Is\w+)=(!?)(\/.*)$/gm)]
   const toProcess = (pid: number): RunningProcess | undefined => {
-    const [openFiles, name, ...argv] = getSection(`process ${pid}`).split('\0')
+    const [openFileCount, name, ...argv] = getSection(`process ${pid}`).split('\0')
     if (!name || !argv[0]) return undefined
-    const variables = [...getSection(`environment ${pid}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
-    const environment = new Map(variables.map(([, variable = '', value = '']) => [variable, value]))
-    return { name, argv, environment, openFiles: Number(openFiles) }
+    const variableMatches = [...getSection(`environment ${pid}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
+    const environment = new Map(variableMatches.map(([, variable = '', value = '']) => [variable, value]))
+    return { name, argv, environment, openFiles: Number(openFileCount) }
   }
   const isPermanent = ({ get }: ShownUnit): boolean => get('Restart') === 'always' || get('LoadState') !== 'loaded'
   const units = shownUnits
     .filter(unit => Number(unit.get('MainPID')) > 0 && (isPermanent(unit) || mesosUnitNames.includes(unit.name)))
     .map((unit): UnitStart => {
-      const settings = [
-        ...unit.environment.map(([name, value]) => [name, { value }] as const),
+      const variableSettings = [
+        ...unit.environment.map(([variableName, value]) => [variableName, { value }] as const),
         ...unit.environmentFiles.flatMap(({ path: file }) =>
           getSections(`file ${file}`)
-            .flatMap(text => parseEnvironmentFile(text, version))
-            .map(([name, value]) => [name, { value, file }] as const),
+            .flatMap(fileContent => parseEnvironmentFile(fileContent, systemdVersion))
+            .map(([variableName, value]) => [variableName, { value, file }] as const),
         ),
       ]
       const unitFiles = `${unit.get('FragmentPath')} ${unit.get('DropInPaths')}`.split(' ')
-      const pids = new Set(members.flatMap(([, pid, name]) => (name === unit.name ? [Number(pid)] : [])))
+      const pids = new Set(cgroupMatches.flatMap(([, pid, unitName]) => (unitName === unit.name ? [Number(pid)] : [])))
       return {
         ...unit,
         user: unit.get('User') || 'root',
-        variables: new Map(settings.filter(([name, setting]) => isKept(name, setting))),
+        variables: new Map(variableSettings.filter(([variableName, setting]) => isVariableKept(variableName, setting))),
         missingFiles: unit.environmentFiles
           .filter(({ path, isOptional }) => !isOptional && getSections(`file ${path}`).length === 0)
           .map(({ path }) => path),
-        conditions: conditions
-          .filter(([, file = '']) => unitFiles.includes(file))
-          .map(([, , negation, path = '']) => ({ path: path.trim(), mustExist: negation === '' })),
+        conditions: conditionMatches
+          .filter(([, unitFile = '']) => unitFiles.includes(unitFile))
+          .map(([, , negation, conditionPath = '']) => ({ path: conditionPath.trim(), mustExist: negation === '' })),
         mainProcess: toProcess(Number(unit.get('MainPID'))),
         processes: [...pids].flatMap(pid => toProcess(pid) ?? []),
         pids,

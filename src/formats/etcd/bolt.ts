@@ -44,16 +44,16 @@ interface Meta {
  * Yields the top-level buckets of the last committed transaction. The work is linear in the size of the file.
  * @throws EtcdSnapshotDamageError, also while the entries are read
  */
-export function* readBoltBuckets(file: Buffer): Generator<BoltBucket> {
-  const meta = readNewestMeta(file)
-  if (meta.pages * meta.pageBytes > file.length)
-    throw new EtcdSnapshotDamageError(`it has ${file.length} bytes, but uses ${meta.pages * meta.pageBytes}`)
-  const tree = new PageTree(file, meta)
-  for (const { key, value } of tree.walk(meta.root, 0)) {
+export function* readBoltBuckets(fileBytes: Buffer): Generator<BoltBucket> {
+  const meta = readNewestMeta(fileBytes)
+  if (meta.pages * meta.pageBytes > fileBytes.length)
+    throw new EtcdSnapshotDamageError(`it has ${fileBytes.length} bytes, but uses ${meta.pages * meta.pageBytes}`)
+  const pageTree = new PageTree(fileBytes, meta)
+  for (const { key, value } of pageTree.walk(meta.root, 0)) {
     if (value.length < bucketHeaderBytes) throw new EtcdSnapshotDamageError('a bucket has no header')
-    const root = Number(value.readBigUInt64LE(0))
+    const rootPageId = Number(value.readBigUInt64LE(0))
     // A small bucket has no page of its own: its only leaf follows the header.
-    const entries = root === 0 ? readLeaf(value.subarray(bucketHeaderBytes)) : tree.walk(root, 0)
+    const entries = rootPageId === 0 ? readLeaf(value.subarray(bucketHeaderBytes)) : pageTree.walk(rootPageId, 0)
     yield { name: key.toString('latin1', 0, 255), entries }
   }
 }
@@ -90,8 +90,8 @@ class PageTree {
   /** Marks the pages that were read, so that no cycle or shared page multiplies the work. */
   readonly #visitedPages: Uint8Array
 
-  constructor(file: Buffer, meta: Meta) {
-    this.#file = file
+  constructor(fileBytes: Buffer, meta: Meta) {
+    this.#file = fileBytes
     this.#meta = meta
     this.#visitedPages = new Uint8Array(meta.pages)
   }
@@ -116,22 +116,22 @@ class PageTree {
 }
 
 function listElementOffsets(page: Buffer): readonly number[] {
-  const count = page.readUInt16LE(10)
-  if (pageHeaderBytes + count * elementBytes > page.length)
-    throw new EtcdSnapshotDamageError(`a page is too small for its ${count} entries`)
-  return Array.from({ length: count }, (_, index) => pageHeaderBytes + index * elementBytes)
+  const elementCount = page.readUInt16LE(10)
+  if (pageHeaderBytes + elementCount * elementBytes > page.length)
+    throw new EtcdSnapshotDamageError(`a page is too small for its ${elementCount} entries`)
+  return Array.from({ length: elementCount }, (_, index) => pageHeaderBytes + index * elementBytes)
 }
 
 function* readLeaf(page: Buffer): Generator<BoltEntry> {
   if (page.length < pageHeaderBytes || page.readUInt16LE(8) !== leafFlag)
     throw new EtcdSnapshotDamageError('a page in its tree is neither a branch nor a leaf')
-  let end = 0
-  for (const offset of listElementOffsets(page)) {
-    const keyAt = offset + page.readUInt32LE(offset + 4)
-    const valueAt = keyAt + page.readUInt32LE(offset + 8)
-    if (keyAt < end) throw new EtcdSnapshotDamageError('two entries overlap')
-    end = valueAt + page.readUInt32LE(offset + 12)
-    if (end > page.length) throw new EtcdSnapshotDamageError('an entry does not fit into its page')
-    yield { key: page.subarray(keyAt, valueAt), value: page.subarray(valueAt, end) }
+  let entryEnd = 0
+  for (const elementOffset of listElementOffsets(page)) {
+    const keyOffset = elementOffset + page.readUInt32LE(elementOffset + 4)
+    const valueOffset = keyOffset + page.readUInt32LE(elementOffset + 8)
+    if (keyOffset < entryEnd) throw new EtcdSnapshotDamageError('two entries overlap')
+    entryEnd = valueOffset + page.readUInt32LE(elementOffset + 12)
+    if (entryEnd > page.length) throw new EtcdSnapshotDamageError('an entry does not fit into its page')
+    yield { key: page.subarray(keyOffset, valueOffset), value: page.subarray(valueOffset, entryEnd) }
   }
 }

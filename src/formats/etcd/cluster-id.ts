@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 const first8BytesOfSha1 = (input: string | Buffer): Buffer => createHash('sha1').update(input).digest().subarray(0, 8)
 
 /** Returns the id, in decimal, of the cluster that members with one peer URL each form under this token. */
-export function computeEtcdClusterId(peerUrls: readonly string[], token: string): string {
-  const memberIds = peerUrls.map(url => first8BytesOfSha1(url + token)).toSorted(Buffer.compare)
+export function computeEtcdClusterId(peerUrls: readonly string[], clusterToken: string): string {
+  const memberIds = peerUrls.map(url => first8BytesOfSha1(url + clusterToken)).toSorted(Buffer.compare)
   return String(first8BytesOfSha1(Buffer.concat(memberIds)).readBigUInt64BE())
 }

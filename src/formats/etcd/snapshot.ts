@@ -29,14 +29,14 @@ const maxEntryBytes = 16 * 1024 * 1024
  * @throws EtcdSnapshotDamageError; RangeError if it has more than four million keys
  */
 export function summarizeEtcdSnapshot(bytes: Uint8Array): EtcdSnapshotSummary {
-  const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-  const hasDigest = file.length % sectorBytes === digestBytes
-  const pages = hasDigest ? file.subarray(0, -digestBytes) : file
-  if (hasDigest && !sha256(pages).equals(file.subarray(-digestBytes)))
+  const snapshotBuffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const hasDigest = snapshotBuffer.length % sectorBytes === digestBytes
+  const databaseBytes = hasDigest ? snapshotBuffer.subarray(0, -digestBytes) : snapshotBuffer
+  if (hasDigest && !sha256(databaseBytes).equals(snapshotBuffer.subarray(-digestBytes)))
     throw new EtcdSnapshotDamageError('it does not have the digest that it carries')
   const keys = new Map<string, Uint8Array>()
   let [revision, entries, hasKeyBucket] = [1, 0, false]
-  for (const bucket of readBoltBuckets(pages)) {
+  for (const bucket of readBoltBuckets(databaseBytes)) {
     hasKeyBucket ||= bucket.name === 'key'
     for (const { key, value } of bucket.entries) {
       entries++

@@ -23,31 +23,31 @@ export async function readJvmSystemProperties(
 ): Promise<ReadonlyMap<string, string>> {
   const { JAVA_TOOL_OPTIONS = '', JDK_JAVA_OPTIONS = '', _JAVA_OPTIONS = '' } = environment
   const launcherArgs: string[] = []
-  for (const word of [...(isJava8 ? [] : splitOptions(JDK_JAVA_OPTIONS)), ...command.slice(1)]) {
-    const isFile = /^@[^@]/.test(word) && findMainClass(launcherArgs) === -1
-    launcherArgs.push(...(isFile ? splitArgumentFile(await readFile(word.slice(1))) : [word]))
+  for (const argument of [...(isJava8 ? [] : splitOptions(JDK_JAVA_OPTIONS)), ...command.slice(1)]) {
+    const isArgumentFile = /^@[^@]/.test(argument) && findMainClass(launcherArgs) === -1
+    launcherArgs.push(...(isArgumentFile ? splitArgumentFile(await readFile(argument.slice(1))) : [argument]))
   }
-  const end = findMainClass(launcherArgs)
-  const options: string[] = []
+  const mainClassIndex = findMainClass(launcherArgs)
+  const jvmOptions: string[] = []
   for (const word of [
     ...splitOptions(JAVA_TOOL_OPTIONS),
-    ...(end === -1 ? launcherArgs : launcherArgs.slice(0, end)),
+    ...(mainClassIndex === -1 ? launcherArgs : launcherArgs.slice(0, mainClassIndex)),
     ...splitOptions(_JAVA_OPTIONS),
   ])
-    options.push(
+    jvmOptions.push(
       ...(word.startsWith(optionsFileFlag) ? splitOptions(await readFile(word.slice(optionsFileFlag.length))) : [word]),
     )
   return new Map(
-    options.flatMap(option => {
-      const [, name, value = ''] = /^-D([^=]+)(?:=(.*))?$/s.exec(option) ?? []
-      return name === undefined ? [] : [[name, value]]
+    jvmOptions.flatMap(option => {
+      const [, propertyName, value = ''] = /^-D([^=]+)(?:=(.*))?$/s.exec(option) ?? []
+      return propertyName === undefined ? [] : [[propertyName, value]]
     }),
   )
 }
 
 /** The words after the main class are the program's own. */
-const findMainClass = (words: readonly string[]): number =>
-  words.findIndex((word, index) => !word.startsWith('-') && !flagsWithValue.test(words[index - 1] ?? ''))
+const findMainClass = (launcherArgs: readonly string[]): number =>
+  launcherArgs.findIndex((word, index) => !word.startsWith('-') && !flagsWithValue.test(launcherArgs[index - 1] ?? ''))
 
 /** Splits at white space. Quotes group, and nothing is escaped. */
 const splitOptions = (text: string): readonly string[] =>
@@ -67,10 +67,10 @@ const splitArgumentFile = (text: string): readonly string[] =>
 
 /** Reads a number as Integer.getInteger does: decimal, hexadecimal or octal. Undefined if Java would use the default. */
 export function decodeJavaInteger(text: string | undefined): number | undefined {
-  const [, sign, hex, octal, decimal] =
+  const [, sign, hexDigits, octalDigits, decimal] =
     /^([+-]?)(?:(?:0[xX]|#)([\da-fA-F]+)|0([0-7]*)|([1-9]\d*))$/.exec(text ?? '') ?? []
   if (sign === undefined) return undefined
-  const size = Number.parseInt(hex ?? decimal ?? `0${octal}`, hex ? 16 : decimal ? 10 : 8)
-  const value = sign === '-' ? 0 - size : size
+  const magnitude = Number.parseInt(hexDigits ?? decimal ?? `0${octalDigits}`, hexDigits ? 16 : decimal ? 10 : 8)
+  const value = sign === '-' ? 0 - magnitude : magnitude
   return value >= -(2 ** 31) && value < 2 ** 31 ? value : undefined
 }

@@ -3,15 +3,15 @@
 /** If a key is repeated, the last value wins. */
 export function parseProperties(text: string): ReadonlyMap<string, string> {
   const properties = new Map<string, string>()
-  let line = ''
-  for (const part of [...text.split(/\r\n|\r|\n/), ''].map(rawLine => rawLine.replace(/^[ \t\f]+/, ''))) {
-    if (line === '' && /^([#!]|$)/.test(part)) continue
-    const isContinued = part.replaceAll('\\\\', ' ').endsWith('\\')
-    line += isContinued ? part.slice(0, -1) : part
+  let logicalLine = ''
+  for (const physicalLine of [...text.split(/\r\n|\r|\n/), ''].map(rawLine => rawLine.replace(/^[ \t\f]+/, ''))) {
+    if (logicalLine === '' && /^([#!]|$)/.test(physicalLine)) continue
+    const isContinued = physicalLine.replaceAll('\\\\', ' ').endsWith('\\')
+    logicalLine += isContinued ? physicalLine.slice(0, -1) : physicalLine
     if (isContinued) continue
-    const [, key = '', value = ''] = /^((?:\\.|[^\\ \t\f=:])*)[ \t\f]*[=:]?[ \t\f]*(.*)$/s.exec(line) ?? []
+    const [, key = '', value = ''] = /^((?:\\.|[^\\ \t\f=:])*)[ \t\f]*[=:]?[ \t\f]*(.*)$/s.exec(logicalLine) ?? []
     properties.set(decodeEscapes(key), decodeEscapes(value))
-    line = ''
+    logicalLine = ''
   }
   return properties
 }

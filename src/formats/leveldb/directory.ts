@@ -42,14 +42,14 @@ export function readLevelDb(files: LevelDbFiles): LevelDbContents {
   }
 
   for (const entry of tableEntries(files, manifest)) keepNewest(entry)
-  const logs = readLogs(files, manifest)
-  for (const entry of logs.entries) keepNewest(entry)
+  const logContents = readLogs(files, manifest)
+  for (const entry of logContents.entries) keepNewest(entry)
 
   const sortedEntries = [...newestByKey.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
-  const tails = [manifest.tornTail, ...logs.tornTails]
+  const tornTails = [manifest.tornTail, ...logContents.tornTails]
   return {
     values: new Map(sortedEntries.flatMap(({ key, value, place }) => (value ? [[key, { value, place }]] : []))),
-    tornTails: tails.filter(tail => tail !== undefined),
+    tornTails: tornTails.filter(tail => tail !== undefined),
   }
 }
 
@@ -59,20 +59,20 @@ function currentManifest(files: LevelDbFiles): LevelDbManifest {
     throw new ReplicatedLogDamageError({ file: 'CURRENT' }, 'is missing; without it no LevelDB can be opened')
   const name = /^(MANIFEST-\d+)\n$/.exec(decodeLatin1(currentFile))?.[1]
   if (name === undefined) throw new ReplicatedLogDamageError({ file: 'CURRENT', offset: 0 }, 'does not name a manifest')
-  const bytes = files.get(name)
-  if (!bytes) throw new ReplicatedLogDamageError({ file: name }, 'is missing, and CURRENT names it')
-  return readLevelDbManifest(name, bytes)
+  const manifestBytes = files.get(name)
+  if (!manifestBytes) throw new ReplicatedLogDamageError({ file: name }, 'is missing, and CURRENT names it')
+  return readLevelDbManifest(name, manifestBytes)
 }
 
 function* tableEntries(files: LevelDbFiles, manifest: LevelDbManifest): Generator<LevelDbEntry> {
   for (const table of manifest.tables) {
     const stem = String(table.number).padStart(6, '0')
-    const file = [`${stem}.ldb`, `${stem}.sst`].find(name => files.has(name))
-    const bytes = file === undefined ? undefined : files.get(file)
-    if (file === undefined || !bytes) {
+    const tableFileName = [`${stem}.ldb`, `${stem}.sst`].find(possibleName => files.has(possibleName))
+    const tableBytes = tableFileName === undefined ? undefined : files.get(tableFileName)
+    if (tableFileName === undefined || !tableBytes) {
       throw new ReplicatedLogDamageError({ file: `${stem}.ldb` }, `is missing, and ${manifest.file} says it is live`)
     }
-    for (const entry of readLevelDbTable(file, bytes, table)) {
+    for (const entry of readLevelDbTable(tableFileName, tableBytes, table)) {
       if (entry.sequence > manifest.lastSequence)
         throw new ReplicatedLogDamageError(entry.place, `is newer than ${manifest.file}`)
       yield entry
@@ -91,14 +91,14 @@ function readLogs(
   const { lastSequence } = manifest
   const entries: LevelDbEntry[] = []
   const tornTails: (FilePosition | undefined)[] = []
-  let end: { readonly nextSequence: bigint; readonly location: FilePosition } | undefined
+  let lastBatchEnd: { readonly nextSequence: bigint; readonly location: FilePosition } | undefined
 
-  for (const [index, file] of liveLogs(files, manifest).entries()) {
-    const { records, tornTail } = readLevelDbLog(file, files.get(file) ?? new Uint8Array(0))
+  for (const [index, logFileName] of liveLogs(files, manifest).entries()) {
+    const { records, tornTail } = readLevelDbLog(logFileName, files.get(logFileName) ?? new Uint8Array(0))
     tornTails.push(tornTail)
     for (const record of records) {
       const batch = readWriteBatch(record)
-      if (end === undefined && index > 0) {
+      if (lastBatchEnd === undefined && index > 0) {
         // LevelDB starts a new log when the previous one is full. Compacting an empty database also does, briefly; in
         // that case, copy again.
         throw new ReplicatedLogDamageError(
@@ -106,20 +106,20 @@ function readLogs(
           'the log before this one is live and holds no writes: they are missing',
         )
       }
-      const nextSequence = end?.nextSequence ?? lastSequence + 1n
+      const expectedSequence = lastBatchEnd?.nextSequence ?? lastSequence + 1n
       // The first write may have a lower sequence number than expected, because the manifest may be younger than the
       // first log.
-      if (end === undefined ? batch.sequence > nextSequence : batch.sequence !== nextSequence) {
-        const problem = `writes are missing: sequence number ${batch.sequence} follows, ${nextSequence} should`
+      if (lastBatchEnd === undefined ? batch.sequence > expectedSequence : batch.sequence !== expectedSequence) {
+        const problem = `writes are missing: sequence number ${batch.sequence} follows, ${expectedSequence} should`
         throw new ReplicatedLogDamageError(record.location, problem)
       }
-      end = { nextSequence: batch.sequence + BigInt(batch.entries.length), location: record.location }
+      lastBatchEnd = { nextSequence: batch.sequence + BigInt(batch.entries.length), location: record.location }
       for (const entry of batch.entries) entries.push(entry)
     }
   }
-  if (end && end.nextSequence <= lastSequence) {
-    const problem = `the last write has sequence number ${end.nextSequence - 1n}, but ${manifest.file} knew ${lastSequence} already`
-    throw new ReplicatedLogDamageError(end.location, problem)
+  if (lastBatchEnd && lastBatchEnd.nextSequence <= lastSequence) {
+    const problem = `the last write has sequence number ${lastBatchEnd.nextSequence - 1n}, but ${manifest.file} knew ${lastSequence} already`
+    throw new ReplicatedLogDamageError(lastBatchEnd.location, problem)
   }
   return { entries, tornTails }
 }

@@ -30,75 +30,75 @@ export interface LevelDbLog {
  */
 export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
   const records: LevelDbRecord[] = []
-  let parts: Uint8Array[] | undefined
-  let start = 0
+  let recordFragments: Uint8Array[] | undefined
+  let recordStart = 0
   let pos = 0
 
   const toTornLog = (offset: number): LevelDbLog => ({ records, tornTail: { file, offset } })
 
   while (pos < bytes.length) {
-    const bytesLeft = logBlockBytes - (pos % logBlockBytes)
-    if (bytesLeft < logHeaderBytes) {
-      pos += bytesLeft // Skip the zero padding at the end of a block.
+    const blockBytesLeft = logBlockBytes - (pos % logBlockBytes)
+    if (blockBytesLeft < logHeaderBytes) {
+      pos += blockBytesLeft // Skip the zero padding at the end of a block.
       continue
     }
-    const fragment = readFragment(file, bytes, pos, bytesLeft)
-    if (fragment === 'torn') return toTornLog(parts ? start : pos)
+    const fragment = readFragment(file, bytes, pos, blockBytesLeft)
+    if (fragment === 'torn') return toTornLog(recordFragments ? recordStart : pos)
 
     const { kind, data } = fragment
     if (kind === full || kind === first) {
       // Early versions of LevelDB wrote an empty FIRST before a FULL or FIRST (db/log_reader.cc).
-      if (parts?.some(part => part.length > 0)) {
-        throw new ReplicatedLogDamageError({ file, offset: start }, 'a record has a beginning and no end')
+      if (recordFragments?.some(fragmentData => fragmentData.length > 0)) {
+        throw new ReplicatedLogDamageError({ file, offset: recordStart }, 'a record has a beginning and no end')
       }
-      start = pos
-      parts = kind === first ? [data] : undefined
+      recordStart = pos
+      recordFragments = kind === first ? [data] : undefined
       if (kind === full) records.push({ data, location: { file, offset: pos } })
     } else {
-      if (!parts) throw new ReplicatedLogDamageError({ file, offset: pos }, 'a record has no beginning')
-      parts.push(data)
+      if (!recordFragments) throw new ReplicatedLogDamageError({ file, offset: pos }, 'a record has no beginning')
+      recordFragments.push(data)
       if (kind === last) {
-        records.push({ data: Buffer.concat(parts), location: { file, offset: start } })
-        parts = undefined
+        records.push({ data: Buffer.concat(recordFragments), location: { file, offset: recordStart } })
+        recordFragments = undefined
       }
     }
     pos += logHeaderBytes + data.length
   }
-  return parts ? toTornLog(start) : { records, tornTail: undefined }
+  return recordFragments ? toTornLog(recordStart) : { records, tornTail: undefined }
 }
 
-function readFragment(file: string, bytes: Uint8Array, pos: number, bytesLeft: number) {
-  const fileBytesLeft = bytes.length - pos
+function readFragment(file: string, fileBytes: Uint8Array, pos: number, blockBytesLeft: number) {
+  const fileBytesLeft = fileBytes.length - pos
   if (fileBytesLeft < logHeaderBytes) return 'torn'
 
-  const length = (bytes[pos + 4] ?? 0) + (bytes[pos + 5] ?? 0) * 256
-  const kind = bytes[pos + 6] ?? 0
+  const length = (fileBytes[pos + 4] ?? 0) + (fileBytes[pos + 5] ?? 0) * 256
+  const kind = fileBytes[pos + 6] ?? 0
   if (kind === 0 && length === 0) {
     // Zeros up to the end of the file are blocks that were allocated and never written; LevelDB skips them.
-    if (bytes.subarray(pos).every(byte => byte === 0)) return 'torn'
+    if (fileBytes.subarray(pos).every(byte => byte === 0)) return 'torn'
     throw new ReplicatedLogDamageError(
       { file, offset: pos },
       'zeros where a record should be, and more records after them',
     )
   }
-  if (logHeaderBytes + length > bytesLeft) {
+  if (logHeaderBytes + length > blockBytesLeft) {
     throw new ReplicatedLogDamageError({ file, offset: pos }, `a record of ${length} bytes does not fit into its block`)
   }
   if (logHeaderBytes + length > fileBytesLeft) {
-    const nextOffset = wholeRecordAfter(bytes, pos)
+    const nextOffset = wholeRecordAfter(fileBytes, pos)
     if (nextOffset === undefined) return 'torn'
     throw new ReplicatedLogDamageError(
       { file, offset: pos },
       `a record claims to run past the end of the file, but a whole one starts at byte ${nextOffset}`,
     )
   }
-  const end = pos + logHeaderBytes + length
-  if (readUint32LE(bytes, pos) !== maskedCrc32c(bytes.subarray(pos + 6, end))) {
+  const fragmentEnd = pos + logHeaderBytes + length
+  if (readUint32LE(fileBytes, pos) !== maskedCrc32c(fileBytes.subarray(pos + 6, fragmentEnd))) {
     throw new ReplicatedLogDamageError({ file, offset: pos }, 'the checksum of a record does not match')
   }
   if (kind < full || kind > last)
     throw new ReplicatedLogDamageError({ file, offset: pos }, `a record is of the unknown type ${kind}`)
-  return { kind, data: bytes.subarray(pos + logHeaderBytes, end) }
+  return { kind, data: fileBytes.subarray(pos + logHeaderBytes, fragmentEnd) }
 }
 
 /**
@@ -107,10 +107,10 @@ function readFragment(file: string, bytes: Uint8Array, pos: number, bytesLeft: n
  */
 function wholeRecordAfter(bytes: Uint8Array, offset: number): number | undefined {
   for (let nextOffset = offset + logHeaderBytes; nextOffset + logHeaderBytes <= bytes.length; nextOffset++) {
-    const kind = bytes[nextOffset + 6] ?? 0
-    const end = nextOffset + logHeaderBytes + (bytes[nextOffset + 4] ?? 0) + (bytes[nextOffset + 5] ?? 0) * 256
-    if (kind < full || kind > last || end > bytes.length) continue
-    if (readUint32LE(bytes, nextOffset) === maskedCrc32c(bytes.subarray(nextOffset + 6, end))) return nextOffset
+    const fragmentType = bytes[nextOffset + 6] ?? 0
+    const fragmentEnd = nextOffset + logHeaderBytes + (bytes[nextOffset + 4] ?? 0) + (bytes[nextOffset + 5] ?? 0) * 256
+    if (fragmentType < full || fragmentType > last || fragmentEnd > bytes.length) continue
+    if (readUint32LE(bytes, nextOffset) === maskedCrc32c(bytes.subarray(nextOffset + 6, fragmentEnd))) return nextOffset
   }
   return undefined
 }

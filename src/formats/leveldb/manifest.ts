@@ -30,21 +30,21 @@ export interface LevelDbManifest {
  */
 export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbManifest {
   const { records, tornTail } = readLevelDbLog(file, bytes)
-  const tables = new Map<number, ManifestTableEntry>()
+  const tablesByNumber = new Map<number, ManifestTableEntry>()
   let logNumber: number | undefined
   let lastSequence: bigint | undefined
   let previousLog = 0
 
   for (const record of records) {
-    const edit = readEdit(record)
-    for (const deletedTable of edit.deletedTables) {
-      if (!tables.delete(deletedTable))
+    const versionEdit = readEdit(record)
+    for (const deletedTable of versionEdit.deletedTables) {
+      if (!tablesByNumber.delete(deletedTable))
         throw new ReplicatedLogDamageError(record.location, `deletes table ${deletedTable}, which was not live`)
     }
-    for (const table of edit.addedTables) tables.set(table.number, table)
-    logNumber = edit.logNumber ?? logNumber
-    previousLog = edit.previousLog ?? previousLog
-    lastSequence = edit.lastSequence ?? lastSequence
+    for (const table of versionEdit.addedTables) tablesByNumber.set(table.number, table)
+    logNumber = versionEdit.logNumber ?? logNumber
+    previousLog = versionEdit.previousLog ?? previousLog
+    lastSequence = versionEdit.lastSequence ?? lastSequence
   }
 
   if (logNumber === undefined || lastSequence === undefined) {
@@ -53,7 +53,7 @@ export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbMan
       'names no write-ahead log or no sequence number: its beginning is missing',
     )
   }
-  return { file, tables: [...tables.values()], logNumber, previousLog, lastSequence, tornTail }
+  return { file, tables: [...tablesByNumber.values()], logNumber, previousLog, lastSequence, tornTail }
 }
 
 interface Edit {

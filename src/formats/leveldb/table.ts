@@ -23,18 +23,18 @@ export function readLevelDbTable(file: string, bytes: Uint8Array, manifestEntry:
   if (bytes.length !== manifestEntry.size) {
     throw new ReplicatedLogDamageError({ file }, `has ${bytes.length} bytes, its manifest says ${manifestEntry.size}`)
   }
-  const footerAt = bytes.length - footerSize
-  const footerPlace = { file, offset: Math.max(0, footerAt) }
-  if (footerAt < 0 || readUint64LE(bytes, footerAt + 40) !== magic)
-    throw new ReplicatedLogDamageError(footerPlace, 'no table ends here')
+  const footerOffset = bytes.length - footerSize
+  const footerPosition = { file, offset: Math.max(0, footerOffset) }
+  if (footerOffset < 0 || readUint64LE(bytes, footerOffset + 40) !== magic)
+    throw new ReplicatedLogDamageError(footerPosition, 'no table ends here')
 
-  const footer = new ByteCursor(bytes.subarray(footerAt, footerAt + 40), footerPlace)
-  readBlock(file, bytes, handle(footer)) // The metaindex is not needed, but it must be intact.
+  const footerCursor = new ByteCursor(bytes.subarray(footerOffset, footerOffset + 40), footerPosition)
+  readBlock(file, bytes, handle(footerCursor)) // The metaindex is not needed, but it must be intact.
   const entries: LevelDbEntry[] = []
-  for (const { key: upperBound, value, location } of blockEntries(readBlock(file, bytes, handle(footer)))) {
-    const block = readBlock(file, bytes, handle(new ByteCursor(value, location)))
-    for (const item of blockEntries(block)) {
-      const entry = toEntry(item)
+  for (const { key: upperBound, value, location } of blockEntries(readBlock(file, bytes, handle(footerCursor)))) {
+    const dataBlock = readBlock(file, bytes, handle(new ByteCursor(value, location)))
+    for (const rawEntry of blockEntries(dataBlock)) {
+      const entry = toEntry(rawEntry)
       const before = entries.at(-1)
       if (before && !ascends(before, entry)) throw new ReplicatedLogDamageError(entry.place, 'keys are out of order')
       entries.push(entry)
@@ -69,8 +69,8 @@ function handle(cursor: ByteCursor): Handle {
 
 function readBlock(file: string, bytes: Uint8Array, { offset, size }: Handle): Block {
   const place = { file, offset }
-  const end = offset + size + trailerSize
-  if (end > bytes.length - footerSize)
+  const trailerEnd = offset + size + trailerSize
+  if (trailerEnd > bytes.length - footerSize)
     throw new ReplicatedLogDamageError(place, `a block of ${size} bytes runs into the end of the table`)
   if (readUint32LE(bytes, offset + size + 1) !== maskedCrc32c(bytes.subarray(offset, offset + size + 1))) {
     throw new ReplicatedLogDamageError(place, 'the checksum of a block does not match')
@@ -106,20 +106,20 @@ function* blockEntries({ data, place }: Block): Generator<Item> {
   let key: Uint8Array = new Uint8Array(0)
   while (!cursor.done) {
     const shared = cursor.count()
-    const tail = cursor.count()
-    const length = cursor.count()
+    const keySuffixLength = cursor.count()
+    const valueLength = cursor.count()
     if (shared > key.length) throw new ReplicatedLogDamageError(place, 'a key shares more than the key before it has')
-    key = Buffer.concat([key.subarray(0, shared), cursor.take(tail)])
-    yield { key, value: cursor.take(length), location: place }
+    key = Buffer.concat([key.subarray(0, shared), cursor.take(keySuffixLength)])
+    yield { key, value: cursor.take(valueLength), location: place }
   }
 }
 
 function toEntry({ key, value, location }: Item): LevelDbEntry {
   const plainKey = userKey(key, location)
-  const trailer = readUint64LE(key, key.length - 8)
-  const kind = trailer & 0xffn
-  if (kind > 1n) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${kind}`)
-  return { key: plainKey, sequence: trailer >> 8n, value: kind === 1n ? value : undefined, place: location }
+  const keyTrailer = readUint64LE(key, key.length - 8)
+  const writeType = keyTrailer & 0xffn
+  if (writeType > 1n) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${writeType}`)
+  return { key: plainKey, sequence: keyTrailer >> 8n, value: writeType === 1n ? value : undefined, place: location }
 }
 
 function userKey(internal: Uint8Array, place: FilePosition): string {
@@ -132,11 +132,11 @@ function ascends(previousEntry: LevelDbEntry, entry: LevelDbEntry): boolean {
 }
 
 function checkRange(file: string, entries: readonly LevelDbEntry[], { smallest, largest }: ManifestTableEntry): void {
-  const low = entries[0]
-  const high = entries.at(-1)
-  if (!low || !high) throw new ReplicatedLogDamageError({ file }, 'holds no entries')
-  const position = { file, offset: 0 }
-  if (low.key !== userKey(smallest, position) || high.key !== userKey(largest, position)) {
+  const firstEntry = entries[0]
+  const lastEntry = entries.at(-1)
+  if (!firstEntry || !lastEntry) throw new ReplicatedLogDamageError({ file }, 'holds no entries')
+  const fileStart = { file, offset: 0 }
+  if (firstEntry.key !== userKey(smallest, fileStart) || lastEntry.key !== userKey(largest, fileStart)) {
     throw new ReplicatedLogDamageError({ file }, 'does not begin and end with the keys its manifest says')
   }
 }

@@ -19,17 +19,17 @@ export interface WriteBatch {
 export function readWriteBatch({ data, location }: LevelDbRecord): WriteBatch {
   if (data.length < headerSize) throw new ReplicatedLogDamageError(location, 'too short for a write batch')
   const firstSequence = readUint64LE(data, 0)
-  const count = readUint32LE(data, 8)
+  const announcedCount = readUint32LE(data, 8)
   const cursor = new ByteCursor(data.subarray(headerSize), location)
   const entries: LevelDbEntry[] = []
   while (!cursor.done) {
-    const kind = cursor.byte()
-    if (kind > 1) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${kind}`)
+    const writeType = cursor.byte()
+    if (writeType > 1) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${writeType}`)
     const key = decodeLatin1(cursor.prefixed())
-    const value = kind === 1 ? cursor.prefixed() : undefined
+    const value = writeType === 1 ? cursor.prefixed() : undefined
     entries.push({ key, value, sequence: firstSequence + BigInt(entries.length), place: location })
   }
-  if (entries.length !== count)
-    throw new ReplicatedLogDamageError(location, `announces ${count} writes and holds ${entries.length}`)
+  if (entries.length !== announcedCount)
+    throw new ReplicatedLogDamageError(location, `announces ${announcedCount} writes and holds ${entries.length}`)
   return { sequence: firstSequence, entries }
 }

@@ -10,12 +10,12 @@ const manifestNumber = 2
 const logNumber = 3
 
 /** Returns the files of a LevelDB with these values. Keys have one character per byte. */
-export function buildLevelDbFiles(values: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, Buffer> {
-  const manifest = `MANIFEST-${String(manifestNumber).padStart(6, '0')}`
-  const batches = [...values].map(([key, value], index) => batch(BigInt(index + 1), key, value))
+export function buildLevelDbFiles(valuesByKey: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, Buffer> {
+  const manifestName = `MANIFEST-${String(manifestNumber).padStart(6, '0')}`
+  const batches = [...valuesByKey].map(([key, value], index) => batch(BigInt(index + 1), key, value))
   return new Map([
-    ['CURRENT', Buffer.from(`${manifest}\n`)],
-    [manifest, logFile([versionEdit()])],
+    ['CURRENT', Buffer.from(`${manifestName}\n`)],
+    [manifestName, logFile([versionEdit()])],
     [`${String(logNumber).padStart(6, '0')}.log`, logFile(batches)],
   ])
 }
@@ -34,11 +34,11 @@ function versionEdit(): Buffer {
 }
 
 function batch(sequence: bigint, key: string, value: Uint8Array): Buffer {
-  const head = Buffer.alloc(13)
-  head.writeBigUInt64LE(sequence)
-  head.writeUInt32LE(1, 8)
-  head.writeUInt8(1, 12) // The record type: 1 is a put.
-  return Buffer.concat([head, encodeLengthPrefixed(Buffer.from(key, 'latin1')), encodeLengthPrefixed(value)])
+  const header = Buffer.alloc(13)
+  header.writeBigUInt64LE(sequence)
+  header.writeUInt32LE(1, 8)
+  header.writeUInt8(1, 12) // The record type: 1 is a put.
+  return Buffer.concat([header, encodeLengthPrefixed(Buffer.from(key, 'latin1')), encodeLengthPrefixed(value)])
 }
 
 /** Prefixes bytes with their length as a varint, as in LevelDB and protocol buffers. */
@@ -54,22 +54,22 @@ function varint(value: number): Buffer {
 /** Cuts records into fragments that do not cross blocks. */
 function logFile(records: readonly Buffer[]): Buffer {
   const pieces: Buffer[] = []
-  let offset = 0
-  const add = (piece: Buffer) => {
+  let fileOffset = 0
+  const appendPiece = (piece: Buffer) => {
     pieces.push(piece)
-    offset += piece.length
+    fileOffset += piece.length
   }
   for (const record of records) {
-    for (let from = 0, isWhole = false; !isWhole; ) {
-      const bytesLeft = logBlockBytes - (offset % logBlockBytes)
-      if (bytesLeft < logHeaderBytes) {
-        add(Buffer.alloc(bytesLeft))
+    for (let from = 0, isLast = false; !isLast; ) {
+      const blockBytesLeft = logBlockBytes - (fileOffset % logBlockBytes)
+      if (blockBytesLeft < logHeaderBytes) {
+        appendPiece(Buffer.alloc(blockBytesLeft))
         continue
       }
-      const to = Math.min(record.length, from + bytesLeft - logHeaderBytes)
+      const to = Math.min(record.length, from + blockBytesLeft - logHeaderBytes)
       const isFirst = from === 0
-      isWhole = to === record.length
-      add(fragment(isFirst ? (isWhole ? full : first) : isWhole ? last : middle, record.subarray(from, to)))
+      isLast = to === record.length
+      appendPiece(fragment(isFirst ? (isLast ? full : first) : isLast ? last : middle, record.subarray(from, to)))
       from = to
     }
   }
@@ -78,8 +78,8 @@ function logFile(records: readonly Buffer[]): Buffer {
 
 function fragment(type: number, data: Buffer): Buffer {
   const typeAndData = Buffer.concat([Buffer.from([type]), data])
-  const head = Buffer.alloc(6)
-  head.writeUInt32LE(maskedCrc32c(typeAndData))
-  head.writeUInt16LE(data.length, 4)
-  return Buffer.concat([head, typeAndData])
+  const header = Buffer.alloc(6)
+  header.writeUInt32LE(maskedCrc32c(typeAndData))
+  header.writeUInt16LE(data.length, 4)
+  return Buffer.concat([header, typeAndData])
 }

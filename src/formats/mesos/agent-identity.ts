@@ -27,15 +27,15 @@ export interface IdentityChange {
 export const defaultAgentPort = 5051
 
 /** Reads a `SlaveInfo` (mesos.proto). */
-export function decodeAgentInfo(info: ProtobufMessage): AgentIdentity & { readonly id: string | undefined } {
-  const domain = info.message(10, 'domain')?.message(1, 'fault_domain')
+export function decodeAgentInfo(infoMessage: ProtobufMessage): AgentIdentity & { readonly id: string | undefined } {
+  const faultDomain = infoMessage.message(10, 'domain')?.message(1, 'fault_domain')
   return {
-    id: info.message(6, 'id')?.text(1),
-    hostname: info.requiredText(1, 'hostname'),
-    port: Number(info.varint(8) ?? defaultAgentPort),
-    domain: domain && [1, 2].map(field => domain.requiredMessage(field, 'region or zone').text(1)).join('/'),
-    resources: sumResources(info.messages(3, 'resources').map(decodeResource)),
-    attributes: info
+    id: infoMessage.message(6, 'id')?.text(1),
+    hostname: infoMessage.requiredText(1, 'hostname'),
+    port: Number(infoMessage.varint(8) ?? defaultAgentPort),
+    domain: faultDomain && [1, 2].map(field => faultDomain.requiredMessage(field, 'region or zone').text(1)).join('/'),
+    resources: sumResources(infoMessage.messages(3, 'resources').map(decodeResource)),
+    attributes: infoMessage
       .messages(5, 'attributes')
       .map(attribute => [attribute.requiredText(1, 'name'), decodeMesosValue(attribute, 'attribute')]),
   }
@@ -51,12 +51,12 @@ export function findRefusedIdentityChanges(
   policy: 'equal' | 'additive',
 ): readonly IdentityChange[] {
   const isAdditive = policy === 'additive'
-  const fields = (['hostname', 'port', 'domain'] as const)
+  const fieldChanges = (['hostname', 'port', 'domain'] as const)
     .filter(flag => oldIdentity[flag] !== newIdentity[flag] && !(isAdditive && oldIdentity[flag] === undefined))
     .map(flag => ({ flag, message: describeChange(`its ${flag}`, oldIdentity[flag], newIdentity[flag]) }))
-  const values = (['resources', 'attributes'] as const).flatMap(flag => {
+  const valueChanges = (['resources', 'attributes'] as const).flatMap(flag => {
     // `additive` looks only at the first attribute of a name, and lets a number grow only in a resource.
-    const isAllowed = (oldValue: MesosValue, newValue: MesosValue): boolean =>
+    const isChangeAllowed = (oldValue: MesosValue, newValue: MesosValue): boolean =>
       isAdditive && (flag === 'resources' || oldValue.type === 'ranges')
         ? containsMesosValue(newValue, oldValue)
         : areMesosValuesEqual(oldValue, newValue)
@@ -64,21 +64,21 @@ export function findRefusedIdentityChanges(
     const newEntries = [...newIdentity[flag]]
     const changeTexts = oldEntries.flatMap(([name, oldValue]) => {
       const candidates = newEntries.filter(([otherName]) => otherName === name).slice(0, isAdditive ? 1 : undefined)
-      if (candidates.some(([, newValue]) => isAllowed(oldValue, newValue))) return []
-      const becomes = candidates[0]?.[1]
-      return [describeChange(name, formatMesosValue(oldValue), becomes && formatMesosValue(becomes))]
+      if (candidates.some(([, newValue]) => isChangeAllowed(oldValue, newValue))) return []
+      const replacementValue = candidates[0]?.[1]
+      return [describeChange(name, formatMesosValue(oldValue), replacementValue && formatMesosValue(replacementValue))]
     })
     const added = isAdditive ? [] : newEntries.filter(([name]) => !oldEntries.some(([otherName]) => otherName === name))
     return [...changeTexts, ...added.map(([name]) => `${name} would be added`)].map(message => ({ flag, message }))
   })
-  return [...fields, ...values]
+  return [...fieldChanges, ...valueChanges]
 }
 
 function describeChange(
-  name: string,
+  subject: string,
   oldValue: string | number | undefined,
   newValue: string | number | undefined,
 ): string {
-  if (oldValue === undefined) return `${name} would become ${newValue}`
-  return `${name} is ${oldValue} and would ${newValue === undefined ? 'be gone' : `become ${newValue}`}`
+  if (oldValue === undefined) return `${subject} would become ${newValue}`
+  return `${subject} is ${oldValue} and would ${newValue === undefined ? 'be gone' : `become ${newValue}`}`
 }

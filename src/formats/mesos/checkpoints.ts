@@ -39,21 +39,21 @@ export interface AgentCheckpoints {
 /** For each file that holds one message: reads what is required, or throws. */
 const validators: Readonly<Record<string, (message: ProtobufMessage) => unknown>> = {
   'slave.info': decodeAgentInfo,
-  'framework.info': info => [info.requiredText(1, 'user'), info.requiredText(2, 'name')],
+  'framework.info': frameworkInfo => [frameworkInfo.requiredText(1, 'user'), frameworkInfo.requiredText(2, 'name')],
   'executor.info': info => [info.requiredMessage(1, 'id').requiredText(1, 'value'), info.message(11, 'container')],
-  'task.info': task => [2, 3, 5].map(field => task.requiredMessage(field, 'id').requiredText(1, 'value')),
-  'resources_and_operations.state': state => state.messages(2, 'resources').map(decodeResource),
-  'resources_and_operations.target': state => state.messages(2, 'resources').map(decodeResource),
+  'task.info': task => [2, 3, 5].map(fieldNumber => task.requiredMessage(fieldNumber, 'id').requiredText(1, 'value')),
+  'resources_and_operations.state': resourceState => resourceState.messages(2, 'resources').map(decodeResource),
+  'resources_and_operations.target': resourceState => resourceState.messages(2, 'resources').map(decodeResource),
   config: config => config.requiredText(3, 'directory'),
 }
 
 /** For each file that holds a sequence of messages. */
 const sequenceValidators: Readonly<Record<string, (message: ProtobufMessage) => unknown>> = {
   'resources.info': decodeResource,
-  'task.updates': record => {
-    const isUpdate = record.required(record.varint(1), 'type') === 0n
-    const uuid = isUpdate ? record.requiredMessage(2, 'update').bytes(6) : record.bytes(3)
-    return record.required(uuid?.length === 16 ? uuid : undefined, 'uuid')
+  'task.updates': updateRecord => {
+    const isUpdate = updateRecord.required(updateRecord.varint(1), 'type') === 0n
+    const uuid = isUpdate ? updateRecord.requiredMessage(2, 'update').bytes(6) : updateRecord.bytes(3)
+    return updateRecord.required(uuid?.length === 16 ? uuid : undefined, 'uuid')
   },
 }
 
@@ -64,9 +64,9 @@ function splitMessages(bytes: Buffer): { readonly messages: readonly Buffer[]; r
   const messages: Buffer[] = []
   let offset = 0
   while (offset + 4 <= bytes.length && offset + 4 + bytes.readUInt32LE(offset) <= bytes.length) {
-    const end = offset + 4 + bytes.readUInt32LE(offset)
-    messages.push(bytes.subarray(offset + 4, end))
-    offset = end
+    const messageEnd = offset + 4 + bytes.readUInt32LE(offset)
+    messages.push(bytes.subarray(offset + 4, messageEnd))
+    offset = messageEnd
   }
   return { messages, isCutOff: offset < bytes.length }
 }
@@ -83,7 +83,7 @@ function isDamaged(name: string, bytes: Buffer): boolean {
   const { messages, isCutOff } = splitMessages(bytes)
   if (validateFirst && isCutOff && messages.length === 0) return true
   try {
-    for (const message of validateFirst ? messages.slice(0, 1) : messages) validate(toMessage(message, name))
+    for (const messageBytes of validateFirst ? messages.slice(0, 1) : messages) validate(toMessage(messageBytes, name))
     return false
   } catch (error) {
     if (error instanceof ReplicatedLogDamageError) return true
@@ -98,7 +98,7 @@ export function findDamagedCheckpoints({ files, links, folders }: FolderContents
     path !== 'resources/resources.info' || !files.has('resources/resources_and_operations.state')
   const damagedFiles = [...files].filter(([path, bytes]) => isRead(path) && isDamaged(posix.basename(path), bytes))
   const danglingLinks = [...links].filter(
-    ([path, target]) => path.endsWith('/runs/latest') && !folders.has(resolveLatestRun(path, target)),
+    ([linkPath, target]) => linkPath.endsWith('/runs/latest') && !folders.has(resolveLatestRun(linkPath, target)),
   )
   return [
     ...damagedFiles.map(([path]) => ({ path, isAlwaysFatal: !/\.(info|updates|state|target)$/.test(path) })),
@@ -110,54 +110,54 @@ const resolveLatestRun = (link: string, target: string): string => `${posix.dirn
 
 const dockerContainerType = 1n
 
-/** @param meta the `meta` folder of the work directory, with only the latest agent below `slaves` */
-export function readAgentCheckpoints(meta: FolderContents): AgentCheckpoints {
-  const damaged = findDamagedCheckpoints(meta)
+/** @param metaContents the `metaContents` folder of the work directory, with only the latest agent below `slaves` */
+export function readAgentCheckpoints(metaContents: FolderContents): AgentCheckpoints {
+  const damaged = findDamagedCheckpoints(metaContents)
   const damagedPaths = new Set(damaged.map(({ path }) => path))
-  const readAll = (path: string, limit?: number): readonly ProtobufMessage[] => {
-    const bytes = damagedPaths.has(path) ? undefined : meta.files.get(path)
-    return bytes
-      ? splitMessages(bytes)
-          .messages.slice(0, limit)
-          .map(message => toMessage(message, path))
+  const readMessages = (path: string, maxMessages?: number): readonly ProtobufMessage[] => {
+    const fileBytes = damagedPaths.has(path) ? undefined : metaContents.files.get(path)
+    return fileBytes
+      ? splitMessages(fileBytes)
+          .messages.slice(0, maxMessages)
+          .map(messageBytes => toMessage(messageBytes, path))
       : []
   }
-  const readMessage = (path: string): ProtobufMessage | undefined => readAll(path, 1)[0]
-  const executors = new Map<string, CheckpointedExecutor>()
-  for (const path of meta.files.keys()) {
-    const [, framework, frameworkId, executor, run, taskId] =
+  const readMessage = (path: string): ProtobufMessage | undefined => readMessages(path, 1)[0]
+  const executorByTask = new Map<string, CheckpointedExecutor>()
+  for (const path of metaContents.files.keys()) {
+    const [, frameworkPath, frameworkId, executorPath, run, taskId] =
       /^(slaves\/[^/]+\/frameworks\/([^/]+))\/(executors\/[^/]+)\/(runs\/[^/]+)\/tasks\/([^/]+)\/task\.info$/.exec(
         path,
       ) ?? []
     if (taskId === undefined) continue
-    const folder = `${framework}/${executor}`
-    const info = readMessage(`${folder}/executor.info`)
-    const pid = Number(meta.files.get(`${folder}/${run}/pids/forked.pid`) ?? 0)
-    const hasText = (file: string): boolean => (meta.files.get(file)?.length ?? 0) > 0
+    const folder = `${frameworkPath}/${executorPath}`
+    const executorInfo = readMessage(`${folder}/executor.info`)
+    const pid = Number(metaContents.files.get(`${folder}/${run}/pids/forked.pid`) ?? 0)
+    const isNonEmptyFile = (file: string): boolean => (metaContents.files.get(file)?.length ?? 0) > 0
     const isRecovered =
       readMessage(path) &&
-      readMessage(`${framework}/framework.info`) &&
-      hasText(`${framework}/framework.pid`) &&
-      `runs/${posix.basename(meta.links.get(`${folder}/runs/latest`) ?? '')}` === run &&
-      !meta.files.has(`${folder}/${run}/executor.sentinel`) &&
-      (hasText(`${folder}/${run}/pids/libprocess.pid`) || meta.files.has(`${folder}/${run}/http.marker`))
-    if (!info || !(pid > 0) || !isRecovered) continue
-    const isDocker = info.message(11, 'container')?.varint(1) === dockerContainerType
-    executors.set(`${frameworkId}/${taskId}`, { pid, containerizer: isDocker ? 'docker' : 'mesos' })
+      readMessage(`${frameworkPath}/framework.info`) &&
+      isNonEmptyFile(`${frameworkPath}/framework.pid`) &&
+      `runs/${posix.basename(metaContents.links.get(`${folder}/runs/latest`) ?? '')}` === run &&
+      !metaContents.files.has(`${folder}/${run}/executor.sentinel`) &&
+      (isNonEmptyFile(`${folder}/${run}/pids/libprocess.pid`) || metaContents.files.has(`${folder}/${run}/http.marker`))
+    if (!executorInfo || !(pid > 0) || !isRecovered) continue
+    const isDocker = executorInfo.message(11, 'container')?.varint(1) === dockerContainerType
+    executorByTask.set(`${frameworkId}/${taskId}`, { pid, containerizer: isDocker ? 'docker' : 'mesos' })
   }
-  const info = readMessage([...meta.files.keys()].find(path => /^slaves\/[^/]+\/slave\.info$/.test(path)) ?? '')
-  const state = readMessage('resources/resources_and_operations.state')
-  const reservations = state?.messages(2, 'resources') ?? readAll('resources/resources.info')
+  const info = readMessage([...metaContents.files.keys()].find(path => /^slaves\/[^/]+\/slave\.info$/.test(path)) ?? '')
+  const resourceState = readMessage('resources/resources_and_operations.state')
+  const reservations = resourceState?.messages(2, 'resources') ?? readMessages('resources/resources.info')
   return {
-    bootId: meta.files.get('boot_id')?.toString().trim(),
+    bootId: metaContents.files.get('boot_id')?.toString().trim(),
     info: info && decodeAgentInfo(info),
     reserved: sumResources(reservations.map(decodeResource)),
     damaged,
     providerRegistry: new Map(
-      [...meta.files]
+      [...metaContents.files]
         .filter(([path]) => /^slaves\/[^/]+\/resource_provider_registry\//.test(path))
-        .map(([path, bytes]) => [posix.basename(path), bytes]),
+        .map(([path, fileBytes]) => [posix.basename(path), fileBytes]),
     ),
-    findExecutor: (frameworkId, taskId) => executors.get(`${frameworkId}/${taskId}`),
+    findExecutor: (frameworkId, taskId) => executorByTask.get(`${frameworkId}/${taskId}`),
   }
 }

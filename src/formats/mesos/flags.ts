@@ -28,9 +28,9 @@ export const isMesosFlagOn = (value: string | undefined): boolean => value === '
 export function parseZookeeperUrl(
   url: string,
 ): { readonly servers: readonly string[]; readonly path: string } | undefined {
-  const [, servers, path = '/'] = /^zk:\/\/(?:[^/]*@)?([^/@]+)(\/.*)?$/.exec(url.trim()) ?? []
-  const list = servers?.split(',')
-  return list?.every(server => /^[\w.-]+:\d+$/.test(server)) ? { servers: list, path } : undefined
+  const [, serversText, path = '/'] = /^zk:\/\/(?:[^/]*@)?([^/@]+)(\/.*)?$/.exec(url.trim()) ?? []
+  const serverList = serversText?.split(',')
+  return serverList?.every(server => /^[\w.-]+:\d+$/.test(server)) ? { servers: serverList, path } : undefined
 }
 
 /** Returns a JSON object, or undefined for any other text. */
@@ -44,9 +44,9 @@ export function parseJsonObject(text: string): object | undefined {
 }
 
 const matching = (pattern: RegExp, expected: string): FlagType => ({ expected, accepts: value => pattern.test(value) })
-const oneOf = (...words: readonly string[]): FlagType => ({
-  expected: words.join(' or '),
-  accepts: value => words.includes(value),
+const oneOf = (...allowedValues: readonly string[]): FlagType => ({
+  expected: allowedValues.join(' or '),
+  accepts: value => allowedValues.includes(value),
 })
 const duration = (expected: string, minSeconds = 0, maxSeconds = 2 ** 63 / 1e9): FlagType => ({
   expected,
@@ -132,7 +132,7 @@ const masterFlags: FlagTable = [
 ]
 
 const toTypes = (table: FlagTable): ReadonlyMap<string, FlagType> =>
-  new Map(table.flatMap(([type, names]) => names.split(' ').map(name => [name, type] as const)))
+  new Map(table.flatMap(([flagType, flagNamesText]) => flagNamesText.split(' ').map(name => [name, flagType] as const)))
 
 const typesByRole = {
   agent: toTypes([...commonFlags, ...agentFlags]),
@@ -141,8 +141,8 @@ const typesByRole = {
 
 /** Returns what the flag must be, or undefined if Mesos takes this value. */
 export function findExpectedFlagValue(role: MesosRole, flag: string, value: string): string | undefined {
-  const type = typesByRole[role].get(flag)
-  return type?.accepts(value) === false ? type.expected : undefined
+  const flagType = typesByRole[role].get(flag)
+  return flagType?.accepts(value) === false ? flagType.expected : undefined
 }
 
 /** True for flags that also read a file whose path lacks `file://`. */
@@ -167,4 +167,4 @@ export const builtInIsolators: readonly string[] = [
   'cgroups/net_prio cgroups/perf_event cgroups/pids linux/devices linux/capabilities linux/nnp linux/seccomp',
   'namespaces/ipc namespaces/pid network/cni network/port_mapping network/ports',
   'volume/sandbox_path volume/host_path volume/image volume/secret volume/csi',
-].flatMap(names => names.split(' '))
+].flatMap(namesText => namesText.split(' '))

@@ -25,14 +25,14 @@ export type NamedValues = ReadonlyMap<string, MesosValue>
 
 /** Adds up resources of the same kind, under names like `cpus`, `mem of db` and `disk /dcos/volume0`. */
 export function sumResources(resources: readonly AgentResource[]): NamedValues {
-  const sums = new Map<string, MesosValue>()
+  const sumsByName = new Map<string, MesosValue>()
   for (const { name, role, disk, value } of resources) {
     if (value.type === 'scalar' && value.amount === 0) continue
-    const key = [name, role === '*' ? [] : `of ${role}`, disk?.root ?? []].flat().join(' ')
-    const oldSum = sums.get(key)
-    sums.set(key, oldSum ? addMesosValues(oldSum, value) : value)
+    const qualifiedName = [name, role === '*' ? [] : `of ${role}`, disk?.root ?? []].flat().join(' ')
+    const oldSum = sumsByName.get(qualifiedName)
+    sumsByName.set(qualifiedName, oldSum ? addMesosValues(oldSum, value) : value)
   }
-  return sums
+  return sumsByName
 }
 
 /** Mesos also takes numbers in quotes. */
@@ -85,11 +85,11 @@ function parseJson(text: string): unknown {
   }
 }
 
-function parseResource(entry: string, defaultRole: string): AgentResource {
-  const [, name, role, text] = /^([^:()]+)(?:\(([^:()]*)\) *)?:([^:]+)$/.exec(entry) ?? []
-  const value = text === undefined ? undefined : parseMesosValue(text)
+function parseResource(resourceText: string, defaultRole: string): AgentResource {
+  const [, name, role, valueText] = /^([^:()]+)(?:\(([^:()]*)\) *)?:([^:]+)$/.exec(resourceText) ?? []
+  const value = valueText === undefined ? undefined : parseMesosValue(valueText)
   if (name === undefined || value === undefined || value.type === 'text')
-    throw new InvalidMesosValueError(`${JSON.stringify(entry.slice(0, 60))} is no valid resource`)
+    throw new InvalidMesosValueError(`${JSON.stringify(resourceText.slice(0, 60))} is no valid resource`)
   return { name: name.trim(), role: role?.trim() ?? defaultRole, value }
 }
 
@@ -97,12 +97,12 @@ function parseResource(entry: string, defaultRole: string): AgentResource {
 export const parseAttributesFlag = (text: string): readonly (readonly [string, MesosValue])[] =>
   text
     .split(/[;\n]/)
-    .filter(entry => entry !== '')
-    .map(entry => {
-      const [, name, valueText] = /^([^:]+):(.+)$/s.exec(entry) ?? []
+    .filter(attributeText => attributeText !== '')
+    .map(attributeText => {
+      const [, name, valueText] = /^([^:]+):(.+)$/s.exec(attributeText) ?? []
       const value = valueText === undefined ? undefined : parseMesosValue(valueText)
       if (name === undefined || value === undefined || value.type === 'set')
-        throw new InvalidMesosValueError(`${JSON.stringify(entry.slice(0, 60))} is no valid attribute`)
+        throw new InvalidMesosValueError(`${JSON.stringify(attributeText.slice(0, 60))} is no valid attribute`)
       return [name, value]
     })
 
@@ -112,13 +112,13 @@ const staticReservation = 1n
 export function decodeResource(message: ProtobufMessage): AgentResource {
   const reservation = message.messages(13, 'reservations').find(entry => entry.varint(4) === staticReservation)
   // In the format of before Mesos 1.4, field 8 marks a dynamic reservation.
-  const oldRole = message.bytes(8) === undefined ? message.text(6) : undefined
-  const source = message.message(7, 'disk')?.message(3, 'source')
-  const mount = source?.message(3, 'mount')
-  const root = (mount ?? source?.message(2, 'path'))?.text(1)
+  const legacyRole = message.bytes(8) === undefined ? message.text(6) : undefined
+  const diskSource = message.message(7, 'disk')?.message(3, 'source')
+  const mount = diskSource?.message(3, 'mount')
+  const root = (mount ?? diskSource?.message(2, 'path'))?.text(1)
   return {
     name: message.requiredText(1, 'name'),
-    role: reservation?.text(3) ?? oldRole ?? '*',
+    role: reservation?.text(3) ?? legacyRole ?? '*',
     disk: root === undefined ? undefined : { root, isMount: mount !== undefined },
     value: decodeMesosValue(message, 'resource'),
   }

@@ -35,7 +35,7 @@ export function parseMesosValue(rawText: string): MesosValue {
   const text = rawText.replaceAll(' ', '')
   const splitWords = (separators: RegExp): readonly string[] => text.split(separators).filter(word => word !== '')
   const invalidError = new InvalidMesosValueError(`${JSON.stringify(rawText.slice(0, 60))} is no valid value`)
-  if (text === '' || ['[]', '{}', '()'].some(pair => !areBracketsMatched(text, pair))) throw invalidError
+  if (text === '' || ['[]', '{}', '()'].some(bracketPair => !areBracketsMatched(text, bracketPair))) throw invalidError
   if (text.startsWith('[')) {
     const bounds = splitWords(/[[\],\n-]/)
     if (bounds.length % 2 !== 0 || !bounds.every(bound => /^\d+$/.test(bound))) throw invalidError
@@ -58,16 +58,16 @@ function areBracketsMatched(text: string, [open, close]: string): boolean {
 }
 
 /** Reads the value of a `Resource` or an `Attribute`, which number `set` and `text` differently (mesos.proto). */
-export function decodeMesosValue(message: ProtobufMessage, kind: 'resource' | 'attribute'): MesosValue {
+export function decodeMesosValue(message: ProtobufMessage, messageKind: 'resource' | 'attribute'): MesosValue {
   switch (message.required(message.varint(2), 'type')) {
     case 0n:
       return toScalar(message.requiredMessage(3, 'scalar').double(1) ?? 0)
     case 1n: {
-      const ranges = message.requiredMessage(4, 'ranges').messages(1, 'range')
-      return toRanges(ranges.map(range => [Number(range.varint(1)), Number(range.varint(2))]))
+      const rangeMessages = message.requiredMessage(4, 'ranges').messages(1, 'range')
+      return toRanges(rangeMessages.map(range => [Number(range.varint(1)), Number(range.varint(2))]))
     }
     case 2n:
-      return toSet(message.requiredMessage(kind === 'resource' ? 5 : 6, 'set').texts(1))
+      return toSet(message.requiredMessage(messageKind === 'resource' ? 5 : 6, 'set').texts(1))
     default:
       return { type: 'text', text: message.requiredMessage(5, 'text').requiredText(1, 'value') }
   }
@@ -97,8 +97,8 @@ export function addMesosValues(a: MesosValue, b: MesosValue): MesosValue {
 export const areMesosValuesEqual = (a: MesosValue, b: MesosValue): boolean =>
   a.type === b.type && formatMesosValue(a) === formatMesosValue(b)
 
-export function containsMesosValue(superset: MesosValue, part: MesosValue): boolean {
-  if (superset.type === 'scalar' && part.type === 'scalar') return superset.amount >= part.amount
-  if (superset.type !== part.type || superset.type === 'text') return areMesosValuesEqual(superset, part)
-  return areMesosValuesEqual(superset, addMesosValues(superset, part))
+export function containsMesosValue(superset: MesosValue, subset: MesosValue): boolean {
+  if (superset.type === 'scalar' && subset.type === 'scalar') return superset.amount >= subset.amount
+  if (superset.type !== subset.type || superset.type === 'text') return areMesosValuesEqual(superset, subset)
+  return areMesosValuesEqual(superset, addMesosValues(superset, subset))
 }

@@ -4,9 +4,9 @@
 export class YamlSyntaxError extends Error {
   override name = 'YamlSyntaxError'
   readonly line: number
-  constructor(line: number, message: string) {
+  constructor(lineNumber: number, message: string) {
     super(message)
-    this.line = line
+    this.line = lineNumber
   }
 }
 
@@ -65,10 +65,10 @@ export class Cursor {
   /** Returns the result of `peek`, and goes back to where it began. */
   lookAhead<T>(peek: () => T): T {
     const { pos, line } = this
-    const lineStart = this.#lineStart
-    const result = peek()
-    ;[this.pos, this.line, this.#lineStart] = [pos, line, lineStart]
-    return result
+    const savedLineStart = this.#lineStart
+    const peekResult = peek()
+    ;[this.pos, this.line, this.#lineStart] = [pos, line, savedLineStart]
+    return peekResult
   }
 
   fail(message: string, line = this.line): never {

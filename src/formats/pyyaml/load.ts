@@ -18,18 +18,18 @@ const unprintable = /[^\t\n\x20-\x7e\xa0-\u2027\u202a-\ud7ff\ue000-\ufffd\u{1000
 
 /** @throws YamlSyntaxError for what PyYAML refuses, and for tags and directives that are not supported */
 export function loadLikePyYaml(source: string): LoadedYaml {
-  const text = source.replaceAll(/\r\n?|\x85/g, '\n')
-  const badCharMatch = unprintable.exec(text)
+  const normalizedText = source.replaceAll(/\r\n?|\x85/g, '\n')
+  const badCharMatch = unprintable.exec(normalizedText)
   if (badCharMatch) {
-    const code = badCharMatch[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
-    const line = text.slice(0, badCharMatch.index).split('\n').length
-    throw new YamlSyntaxError(line, `there is the invisible character U+${code}; delete it`)
+    const charCodeHex = badCharMatch[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
+    const lineNumber = normalizedText.slice(0, badCharMatch.index).split('\n').length
+    throw new YamlSyntaxError(lineNumber, `there is the invisible character U+${charCodeHex}; delete it`)
   }
   try {
-    return construct(parseYamlNodes(text), 0, { values: 0 })
+    return construct(parseYamlNodes(normalizedText), 0, { values: 0 })
   } catch (error) {
     if (!(error instanceof YamlSyntaxError)) throw error
-    const mistakes = withUnicodeSpaceErrors(text, [{ line: error.line, says: error.message }])
+    const mistakes = withUnicodeSpaceErrors(normalizedText, [{ line: error.line, says: error.message }])
     const { line, says } = mistakes.findLast(mistake => mistake.line <= error.line) ?? { ...error, says: error.message }
     throw new YamlSyntaxError(line, says)
   }
@@ -39,13 +39,13 @@ interface Counter {
   values: number
 }
 
-function construct(node: YamlNode, depth: number, counter: Counter): LoadedYaml {
+function construct(node: YamlNode, depth: number, valueCounter: Counter): LoadedYaml {
   const { line, tag } = node
-  if (++counter.values > maxValues) throw new YamlSyntaxError(line, tooManyAliasesMessage)
+  if (++valueCounter.values > maxValues) throw new YamlSyntaxError(line, tooManyAliasesMessage)
   if (depth > maxNestingDepth) throw new YamlSyntaxError(line, nestedTooDeeplyMessage)
   if (node.kind === 'scalar') return { line, value: constructScalar(node) }
   if (tag && tag !== '!' && tag !== (node.kind === 'map' ? '!!map' : '!!seq')) throw unsupportedTagError(line)
-  const build = (child: YamlNode) => construct(child, depth + 1, counter)
+  const build = (child: YamlNode) => construct(child, depth + 1, valueCounter)
   return { line, value: node.kind === 'list' ? node.items.map(build) : constructMap(node.pairs, build) }
 }
 
@@ -55,18 +55,18 @@ const isPlainWord = (node: YamlNode, word: string): boolean =>
 /** The last of two equal keys wins, and a map's own keys win over those that `<<` merges into it. */
 function constructMap(pairs: readonly YamlPair[], build: (node: YamlNode) => LoadedYaml): Map<YamlScalar, LoadedYaml> {
   const map = new Map<YamlScalar, LoadedYaml>()
-  for (const [key, node] of pairs.filter(([keyNode]) => isPlainWord(keyNode, '<<'))) {
-    const mergeSource = build(node)
+  for (const [mergeKey, valueNode] of pairs.filter(([keyNode]) => isPlainWord(keyNode, '<<'))) {
+    const mergeSource = build(valueNode)
     for (const { value } of Array.isArray(mergeSource.value) ? mergeSource.value.toReversed() : [mergeSource]) {
-      if (!(value instanceof Map)) throw new YamlSyntaxError(key.line, '<< needs a map, or a list of maps')
-      for (const [name, entry] of value) map.set(name, entry)
+      if (!(value instanceof Map)) throw new YamlSyntaxError(mergeKey.line, '<< needs a map, or a list of maps')
+      for (const [mergedKey, mergedValue] of value) map.set(mergedKey, mergedValue)
     }
   }
-  for (const [key, node] of pairs.filter(([keyNode]) => !isPlainWord(keyNode, '<<'))) {
-    const name = isPlainWord(key, '=') ? '=' : build(key).value
-    if (typeof name === 'object' && name !== null)
+  for (const [key, valueNode] of pairs.filter(([keyNode]) => !isPlainWord(keyNode, '<<'))) {
+    const resolvedKey = isPlainWord(key, '=') ? '=' : build(key).value
+    if (typeof resolvedKey === 'object' && resolvedKey !== null)
       throw new YamlSyntaxError(key.line, 'a key is a list or a map, as in a {{ placeholder }} that was not filled in')
-    map.set(name, build(node))
+    map.set(resolvedKey, build(valueNode))
   }
   return map
 }
@@ -86,8 +86,8 @@ function constructScalar({ text, isPlain, tag, line }: Extract<YamlNode, { kind:
   return value
 }
 
-const unsupportedTagError = (line: number): YamlSyntaxError =>
+const unsupportedTagError = (lineNumber: number): YamlSyntaxError =>
   new YamlSyntaxError(
-    line,
+    lineNumber,
     'a value begins with a tag (!) that is not supported; remove it, or put the value in quotes',
   )

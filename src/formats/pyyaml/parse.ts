@@ -35,23 +35,23 @@ class Parser {
 
   readDocument(): YamlNode {
     const cursor = this.#cursor
-    const takeMarker = (marker: string): boolean => {
+    const takeMarker = (documentMarker: string): boolean => {
       cursor.skipBlank()
-      return cursor.column === 0 && cursor.isAt(marker) && cursor.take(/.../y) !== ''
+      return cursor.column === 0 && cursor.isAt(documentMarker) && cursor.take(/.../y) !== ''
     }
     cursor.skipBlank()
-    const version = cursor.column === 0 && cursor.take(/%YAML +1\.\d+(?=[ \n])/y)
-    if (!takeMarker('---') && (version || cursor.next === '%'))
+    const versionDirective = cursor.column === 0 && cursor.take(/%YAML +1\.\d+(?=[ \n])/y)
+    if (!takeMarker('---') && (versionDirective || cursor.next === '%'))
       cursor.fail('of the directives, only %YAML before --- is supported')
     const root = this.#readBlockNode(-1, 'value')
-    let hasEnded = false
-    while (takeMarker('...')) hasEnded = true
+    let hasEndMarker = false
+    while (takeMarker('...')) hasEndMarker = true
     if (cursor.next === undefined) return root
-    return hasEnded || cursor.isAtDocumentEnd ? cursor.fail('a second document begins') : this.#failAtStrayText()
+    return hasEndMarker || cursor.isAtDocumentEnd ? cursor.fail('a second document begins') : this.#failAtStrayText()
   }
 
   /** After `-` or `?`, a node is an `item`, in which a list or map may begin on the same line. */
-  #readBlockNode(parentColumn: number, context: 'item' | 'value', mayBeUnindentedList = false): YamlNode {
+  #readBlockNode(parentColumn: number, nodeRole: 'item' | 'value', mayBeUnindentedList = false): YamlNode {
     const cursor = this.#cursor
     const readContent = (mayBeCollection: boolean): YamlNode | undefined => {
       const emptyNode = this.#empty()
@@ -65,48 +65,48 @@ class Parser {
       if (cursor.isAt('-')) return this.#nest(() => this.#readBlockList(column))
       return cursor.isAt('?') || this.#isAtKey() ? this.#nest(() => this.#readBlockMap(column)) : undefined
     }
-    const afterProperty = (): YamlNode => readContent(false) ?? this.#readInline(parentColumn, afterProperty)
-    return readContent(context === 'item') ?? this.#readInline(parentColumn, afterProperty)
+    const readAfterProperty = (): YamlNode => readContent(false) ?? this.#readInline(parentColumn, readAfterProperty)
+    return readContent(nodeRole === 'item') ?? this.#readInline(parentColumn, readAfterProperty)
   }
 
-  #readBlockList(column: number): YamlNode {
+  #readBlockList(listColumn: number): YamlNode {
     const [cursor, items, { line }] = [this.#cursor, [] as YamlNode[], this.#cursor]
     do {
       cursor.pos++
-      items.push(this.#readBlockNode(column, 'item'))
-    } while (this.#goesOnAt(column) && cursor.isAt('-'))
+      items.push(this.#readBlockNode(listColumn, 'item'))
+    } while (this.#goesOnAt(listColumn) && cursor.isAt('-'))
     return { kind: 'list', items, line }
   }
 
-  #readBlockMap(column: number): YamlNode {
+  #readBlockMap(mapColumn: number): YamlNode {
     const [cursor, pairs, { line }] = [this.#cursor, [] as YamlPair[], this.#cursor]
     const readKey = (): YamlNode => {
       cursor.take(/ */y)
-      return cursor.isAt(':') ? this.#empty() : this.#readInline(column, readKey)
+      return cursor.isAt(':') ? this.#empty() : this.#readInline(mapColumn, readKey)
     }
     do {
       if (cursor.isAt('?')) {
         cursor.pos++
-        const key = this.#readBlockNode(column, 'item', true)
-        const hasValue = this.#goesOnAt(column) && cursor.isAt(':') && cursor.take(/:/y)
-        pairs.push([key, hasValue ? this.#readBlockNode(column, 'item', true) : this.#empty()])
+        const keyNode = this.#readBlockNode(mapColumn, 'item', true)
+        const hasValue = this.#goesOnAt(mapColumn) && cursor.isAt(':') && cursor.take(/:/y)
+        pairs.push([keyNode, hasValue ? this.#readBlockNode(mapColumn, 'item', true) : this.#empty()])
       } else {
         if (!this.#isAtKey()) cursor.fail('a key with a colon and a space is expected; check the indentation')
-        const key = readKey()
+        const keyNode = readKey()
         cursor.take(/ *:/y)
-        pairs.push([key, this.#readBlockNode(column, 'value', true)])
+        pairs.push([keyNode, this.#readBlockNode(mapColumn, 'value', true)])
       }
-    } while (this.#goesOnAt(column))
+    } while (this.#goesOnAt(mapColumn))
     return { kind: 'map', pairs, line }
   }
 
   /** Moves to the next entry of a block, and returns false if the block has ended. */
-  #goesOnAt(column: number): boolean {
+  #goesOnAt(blockColumn: number): boolean {
     const cursor = this.#cursor
     cursor.skipBlank()
     if (cursor.isAtDocumentEnd) return false
-    if (cursor.column > column || !cursor.isFirstOnLine) this.#failAtStrayText()
-    return cursor.column === column
+    if (cursor.column > blockColumn || !cursor.isFirstOnLine) this.#failAtStrayText()
+    return cursor.column === blockColumn
   }
 
   #failAtStrayText(): never {
@@ -141,8 +141,8 @@ class Parser {
     if (next === '"' || next === "'") return { kind: 'scalar', text: readQuotedScalar(cursor), isPlain: false, line }
     if (isAtPlainScalar(cursor, parentColumn === undefined))
       return { kind: 'scalar', text: readPlainScalar(cursor, parentColumn), isPlain: true, line }
-    const alias = cursor.take(aliasPattern).slice(1)
-    if (alias) return this.#anchors.get(alias) ?? cursor.fail('an alias (*) has no anchor (&) above it')
+    const aliasName = cursor.take(aliasPattern).slice(1)
+    if (aliasName) return this.#anchors.get(aliasName) ?? cursor.fail('an alias (*) has no anchor (&) above it')
     return this.#readWithProperty(readRest)
   }
 
@@ -150,48 +150,48 @@ class Parser {
     const cursor = this.#cursor
     const tag = cursor.take(tagPattern)
     cursor.take(/ +(?=&)/y)
-    const anchor = cursor.take(anchorPattern).slice(1)
-    if (!tag && !anchor) cursor.fail('a value begins with a special character; put it in quotes')
-    if (this.#anchors.has(anchor)) cursor.fail('an anchor (&) is there twice')
-    if (anchor) this.#anchors.set(anchor, undefined)
+    const anchorName = cursor.take(anchorPattern).slice(1)
+    if (!tag && !anchorName) cursor.fail('a value begins with a special character; put it in quotes')
+    if (this.#anchors.has(anchorName)) cursor.fail('an anchor (&) is there twice')
+    if (anchorName) this.#anchors.set(anchorName, undefined)
     if (cursor.lookAhead(() => cursor.take(/ *[*&]/y))) cursor.fail('an anchor or alias follows an anchor or tag')
-    const content = this.#nest(readRest)
-    if (tag && content.tag) cursor.fail('a value has two tags (!)', content.line)
-    const node = tag ? { ...content, tag } : content
-    if (anchor) this.#anchors.set(anchor, node)
+    const contentNode = this.#nest(readRest)
+    if (tag && contentNode.tag) cursor.fail('a value has two tags (!)', contentNode.line)
+    const node = tag ? { ...contentNode, tag } : contentNode
+    if (anchorName) this.#anchors.set(anchorName, node)
     return node
   }
 
   #readFlowCollection(): YamlNode {
     const [cursor, { line }] = [this.#cursor, this.#cursor]
-    const end = cursor.take(/[[{]/y) === '[' ? ']' : '}'
+    const closingBracket = cursor.take(/[[{]/y) === '[' ? ']' : '}'
     const [items, pairs]: [YamlNode[], YamlPair[]] = [[], []]
-    for (cursor.skipBlank(); cursor.next !== end; cursor.skipBlank()) {
-      if (cursor.isAtDocumentEnd) cursor.fail(`a closing ${end} is missing`, line)
-      const [key, value] = this.#readFlowEntry()
-      if (end === '}') pairs.push([key, value ?? this.#empty()])
-      else items.push(value ? { kind: 'map', pairs: [[key, value]], line: key.line } : key)
+    for (cursor.skipBlank(); cursor.next !== closingBracket; cursor.skipBlank()) {
+      if (cursor.isAtDocumentEnd) cursor.fail(`a closing ${closingBracket} is missing`, line)
+      const [keyNode, valueNode] = this.#readFlowEntry()
+      if (closingBracket === '}') pairs.push([keyNode, valueNode ?? this.#empty()])
+      else items.push(valueNode ? { kind: 'map', pairs: [[keyNode, valueNode]], line: keyNode.line } : keyNode)
       cursor.skipBlank()
-      if (cursor.next !== end && !cursor.isAtDocumentEnd && !cursor.take(/,/y))
-        cursor.fail(`a comma or the closing ${end} of line ${line} is missing`)
+      if (cursor.next !== closingBracket && !cursor.isAtDocumentEnd && !cursor.take(/,/y))
+        cursor.fail(`a comma or the closing ${closingBracket} of line ${line} is missing`)
     }
     cursor.pos++
-    return end === ']' ? { kind: 'list', items, line } : { kind: 'map', pairs, line }
+    return closingBracket === ']' ? { kind: 'list', items, line } : { kind: 'map', pairs, line }
   }
 
   #readFlowEntry(): readonly [key: YamlNode, value?: YamlNode] {
     const cursor = this.#cursor
     const { pos, line } = cursor
-    const readOptional = (): YamlNode => {
+    const readOptionalNode = (): YamlNode => {
       cursor.skipBlank()
-      return ',:]}'.includes(cursor.next ?? ',') ? this.#empty() : this.#readInline(undefined, readOptional)
+      return ',:]}'.includes(cursor.next ?? ',') ? this.#empty() : this.#readInline(undefined, readOptionalNode)
     }
-    const isExplicit = cursor.take(/\?/y) !== ''
-    const key = isExplicit ? readOptional() : this.#readInline(undefined, readOptional)
+    const hasExplicitKey = cursor.take(/\?/y) !== ''
+    const keyNode = hasExplicitKey ? readOptionalNode() : this.#readInline(undefined, readOptionalNode)
     cursor.skipBlank()
-    const mayHaveValue = isExplicit || (cursor.line === line && cursor.pos - pos <= maxKeyLength)
-    if (mayHaveValue && cursor.take(/:/y)) return [key, readOptional()]
-    return isExplicit ? [key, this.#empty()] : [key]
+    const mayHaveValue = hasExplicitKey || (cursor.line === line && cursor.pos - pos <= maxKeyLength)
+    if (mayHaveValue && cursor.take(/:/y)) return [keyNode, readOptionalNode()]
+    return hasExplicitKey ? [keyNode, this.#empty()] : [keyNode]
   }
 
   #empty(): YamlNode {

@@ -9,7 +9,7 @@ export type YamlScalar = string | boolean | null | bigint | number | typeof yaml
 const inAnyCase = (...words: readonly string[]): ReadonlySet<string> =>
   new Set(words.flatMap(word => [word, word.toUpperCase(), word.charAt(0).toUpperCase() + word.slice(1)]))
 
-const [nulls, truths, falsehoods] = [
+const [nullWords, trueWords, falseWords] = [
   inAnyCase('', '~', 'null'),
   inAnyCase('yes', 'true', 'on'),
   inAnyCase('no', 'false', 'off'),
@@ -21,18 +21,18 @@ const date =
   /^\d{4}-(?:\d\d-\d\d|\d\d?-\d\d?(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::\d\d)?))?)$/
 
 export function resolvePlainScalar(text: string): YamlScalar {
-  if (nulls.has(text)) return null
-  if (truths.has(text) || falsehoods.has(text)) return truths.has(text)
+  if (nullWords.has(text)) return null
+  if (trueWords.has(text) || falseWords.has(text)) return trueWords.has(text)
   const sign = text.startsWith('-') ? -1 : 1
   // Colons separate the digits of base 60.
-  const digits = () => text.replaceAll(/^[-+]|_/g, '').split(':')
+  const splitBase60Digits = () => text.replaceAll(/^[-+]|_/g, '').split(':')
   if (integer.test(text)) {
-    const [firstPart = '', ...rest] = digits()
+    const [firstPart = '', ...rest] = splitBase60Digits()
     return (
       BigInt(sign) * rest.reduce((sum, digit) => sum * 60n + BigInt(digit), BigInt(firstPart.replace(/^0(?=\d)/, '0o')))
     )
   }
-  if (float.test(text)) return sign * digits().reduce((sum, digit) => sum * 60 + Number(digit), 0)
+  if (float.test(text)) return sign * splitBase60Digits().reduce((sum, digit) => sum * 60 + Number(digit), 0)
   if (/^[-+]?\.(?:inf|Inf|INF)$/.test(text)) return sign * Number.POSITIVE_INFINITY
   if (/^\.(?:nan|NaN|NAN)$/.test(text)) return Number.NaN
   return date.test(text) ? yamlDate : text

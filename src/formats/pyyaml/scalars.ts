@@ -15,18 +15,18 @@ export function isAtPlainScalar(cursor: Cursor, isInFlow: boolean): boolean {
 
 /** `parentColumn` is that of the enclosing block, or undefined between brackets, where indentation doesn't count. */
 export function readPlainScalar(cursor: Cursor, parentColumn: number | undefined): string {
-  const word = parentColumn === undefined ? flowWord : blockWord
-  const goesOn = () =>
+  const wordPattern = parentColumn === undefined ? flowWord : blockWord
+  const hasAnotherWord = () =>
     cursor.take(/[ \n]*/y) !== '' &&
     cursor.next !== '#' &&
     !cursor.isAtDocumentEnd &&
     cursor.column > (parentColumn ?? -1) &&
-    cursor.take(word) !== ''
-  let text = cursor.take(word)
-  while (cursor.lookAhead(goesOn)) {
+    cursor.take(wordPattern) !== ''
+  let text = cursor.take(wordPattern)
+  while (cursor.lookAhead(hasAnotherWord)) {
     const { line } = cursor
-    const gap = cursor.take(/[ \n]*/y)
-    text += (cursor.line === line ? gap : foldBreaks(cursor.line - line)) + cursor.take(word)
+    const whitespace = cursor.take(/[ \n]*/y)
+    text += (cursor.line === line ? whitespace : foldBreaks(cursor.line - line)) + cursor.take(wordPattern)
   }
   return text
 }
@@ -48,8 +48,8 @@ export function readQuotedScalar(cursor: Cursor): string {
     else if (cursor.take(/['"]/y)) return text
     else if (cursor.take(/\\/y)) text += cursor.next === '\n' ? '\n'.repeat(skipBreaks() - 1) : readEscape(cursor)
     else {
-      const gap = cursor.take(/[ \t]*/y)
-      text += cursor.next === '\n' || cursor.next === undefined ? foldBreaks(skipBreaks()) : gap
+      const whitespace = cursor.take(/[ \t]*/y)
+      text += cursor.next === '\n' || cursor.next === undefined ? foldBreaks(skipBreaks()) : whitespace
     }
   }
 }
@@ -73,8 +73,8 @@ const escapes: Readonly<Record<string, string>> = {
 function readEscape(cursor: Cursor): string {
   const letter = cursor.take(/[0abtnvfreN_LP\t "\\/]/y)
   if (letter) return escapes[letter] ?? letter
-  const code = Number.parseInt(cursor.take(/x[\da-fA-F]{2}|u[\da-fA-F]{4}|U[\da-fA-F]{8}/y).slice(1), 16)
-  if (code <= 0x10ffff) return String.fromCodePoint(code)
+  const codePoint = Number.parseInt(cursor.take(/x[\da-fA-F]{2}|u[\da-fA-F]{4}|U[\da-fA-F]{8}/y).slice(1), 16)
+  if (codePoint <= 0x10ffff) return String.fromCodePoint(codePoint)
   return cursor.fail('a backslash between double quotes is no escape; double it, or use single quotes')
 }
 

@@ -14,7 +14,7 @@ const variables = { replicated_log: registryVariableName, overlay_replicated_log
 
 export type ReplicatedLogName = keyof typeof variables
 
-export const getLogVariableName = (log: ReplicatedLogName): string => variables[log]
+export const getLogVariableName = (logName: ReplicatedLogName): string => variables[logName]
 
 /** The size limit for an archive of replicated logs, which is decoded in memory. Real logs have tens of megabytes. */
 export const maxLogArchiveBytes = 512 * 1024 * 1024
@@ -41,14 +41,14 @@ export type ReplicatedLogCheckResult =
 
 /**
  * Decodes `./replicated_log/…` and `./overlay_replicated_log/…` completely.
- * @throws ReplicatedLogDamageError for anything else, or more than `limit` bytes; Error if it is cut off or empty
+ * @throws ReplicatedLogDamageError for anything else, or more than `maxBytes` bytes; Error if it is cut off or empty
  */
 export async function decodeLogArchive(
-  tar: AsyncIterable<unknown>,
-  limit: number = maxLogArchiveBytes,
+  tarStream: AsyncIterable<unknown>,
+  maxBytes: number = maxLogArchiveBytes,
 ): Promise<ReplicatedLogCheckResult[]> {
-  const logs = await readLogArchiveFiles(tar, limit)
-  return [...logs].map(([log, files]) => checkReplicatedLog(log, files))
+  const filesByLog = await readLogArchiveFiles(tarStream, maxBytes)
+  return [...filesByLog].map(([logName, files]) => checkReplicatedLog(logName, files))
 }
 
 /** Decodes one log directory. */
@@ -72,32 +72,32 @@ export function checkReplicatedLog(log: ReplicatedLogName, files: LevelDbFiles):
 
 /** Reads the files of each log into memory. @throws the same errors as `decodeLogArchive` */
 export async function readLogArchiveFiles(
-  tar: AsyncIterable<unknown>,
-  limit: number = maxLogArchiveBytes,
+  tarStream: AsyncIterable<unknown>,
+  maxBytes: number = maxLogArchiveBytes,
 ): Promise<Map<ReplicatedLogName, Map<string, Uint8Array>>> {
-  const logs = new Map<ReplicatedLogName, Map<string, Uint8Array>>()
-  let total = 0
-  for await (const entry of readTarEntries(tar)) {
-    const { name: path, type, size = 0 } = entry.header
-    const [, folder = '', file = ''] = /^(?:\.\/)?([^/]+)\/?([^/]*)$/.exec(path) ?? []
-    const isPlainFile = type === 'file' && file !== ''
-    if (!isLog(folder) || (!isPlainFile && !(type === 'directory' && file === ''))) {
+  const filesByLog = new Map<ReplicatedLogName, Map<string, Uint8Array>>()
+  let totalBytes = 0
+  for await (const tarEntry of readTarEntries(tarStream)) {
+    const { name: path, type, size = 0 } = tarEntry.header
+    const [, logFolder = '', fileName = ''] = /^(?:\.\/)?([^/]+)\/?([^/]*)$/.exec(path) ?? []
+    const isPlainFile = type === 'file' && fileName !== ''
+    if (!isLog(logFolder) || (!isPlainFile && !(type === 'directory' && fileName === ''))) {
       throw new ReplicatedLogDamageError({ file: path }, `does not belong into an archive of replicated logs (${type})`)
     }
-    total += size
-    if (total > limit)
+    totalBytes += size
+    if (totalBytes > maxBytes)
       throw new ReplicatedLogDamageError(
         { file: path },
-        `takes the archive beyond ${limit} bytes, the most that is decoded`,
+        `takes the archive beyond ${maxBytes} bytes, the most that is decoded`,
       )
-    const files = logs.get(folder) ?? new Map<string, Uint8Array>()
-    logs.set(folder, files)
-    if (files.has(file)) throw new ReplicatedLogDamageError({ file: path }, 'is twice in the archive')
-    const content = await buffer(entry)
-    if (isPlainFile) files.set(file, content)
+    const logFiles = filesByLog.get(logFolder) ?? new Map<string, Uint8Array>()
+    filesByLog.set(logFolder, logFiles)
+    if (logFiles.has(fileName)) throw new ReplicatedLogDamageError({ file: path }, 'is twice in the archive')
+    const fileBytes = await buffer(tarEntry)
+    if (isPlainFile) logFiles.set(fileName, fileBytes)
   }
-  if (logs.size === 0) throw new Error('the archive holds no replicated log')
-  return logs
+  if (filesByLog.size === 0) throw new Error('the archive holds no replicated log')
+  return filesByLog
 }
 
 function isLog(name: string): name is ReplicatedLogName {

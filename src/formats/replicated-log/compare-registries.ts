@@ -12,13 +12,13 @@ function listEntries(registry: RegistrySummary): ReadonlySet<string> {
     ...unreachable.map(({ id }) => `${id} marked unreachable`),
     ...gone.map(({ id }) => `${id} marked gone`),
     ...quotas.map(({ role, guarantees, limits }) => {
-      const parts = [`guarantees ${amounts(guarantees)}`, `limits ${amounts(limits)}`]
-      return `quota of role ${role} (${parts.join('; ')})`
+      const quotaTexts = [`guarantees ${amounts(guarantees)}`, `limits ${amounts(limits)}`]
+      return `quota of role ${role} (${quotaTexts.join('; ')})`
     }),
     ...weights.map(({ role, weight }) => `weight ${rounded(weight)} of role ${role}`),
-    ...maintenance.map(({ machines: names, from, for: seconds }) => {
-      const end = seconds === undefined ? '' : ` for ${seconds} s`
-      return `maintenance of ${names.join(', ')} from ${from.slice(0, 16)}Z${end}`
+    ...maintenance.map(({ machines: machineNames, from, for: durationSeconds }) => {
+      const durationSuffix = durationSeconds === undefined ? '' : ` for ${durationSeconds} s`
+      return `maintenance of ${machineNames.join(', ')} from ${from.slice(0, 16)}Z${durationSuffix}`
     }),
     ...machines.map(({ machine, mode }) => `machine ${machine} ${mode}`),
   ])
@@ -29,7 +29,7 @@ const rounded = (value: number): number => Number(value.toPrecision(12))
 const amounts = (resources: Readonly<Record<string, number>>): string =>
   Object.entries(resources)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, value]) => `${name} ${rounded(value)}`)
+    .map(([resourceName, amount]) => `${resourceName} ${rounded(amount)}`)
     .join(', ') || 'none'
 
 export interface RegistryDiff {
@@ -48,8 +48,8 @@ export const registryWithoutAgents = (registry: RegistrySummary): RegistrySummar
 })
 
 /** Returns the entries that only one of the two registries has. */
-export function diffRegistries(copy: RegistrySummary, leader: RegistrySummary): RegistryDiff {
-  const [copyEntries, leaderEntries] = [listEntries(copy), listEntries(leader)]
+export function diffRegistries(copiedRegistry: RegistrySummary, leaderRegistry: RegistrySummary): RegistryDiff {
+  const [copyEntries, leaderEntries] = [listEntries(copiedRegistry), listEntries(leaderRegistry)]
   return {
     lacks: [...leaderEntries].filter(entry => !copyEntries.has(entry)),
     keeps: [...copyEntries].filter(entry => !leaderEntries.has(entry)),
@@ -71,12 +71,12 @@ export function formatRegistryDiff({ lacks, keeps }: RegistryDiff): string[] {
  * meantime, so if they differ the leader is asked again. An entry is correct if it agrees with either answer.
  */
 export async function findStaleRegistryEntries(
-  copy: RegistrySummary,
+  copiedRegistry: RegistrySummary,
   oldRegistry: RegistrySummary,
-  fetchCurrent: () => Promise<RegistrySummary>,
+  fetchLeaderRegistry: () => Promise<RegistrySummary>,
 ): Promise<RegistryDiff> {
-  const { lacks, keeps } = diffRegistries(copy, oldRegistry)
+  const { lacks, keeps } = diffRegistries(copiedRegistry, oldRegistry)
   if (lacks.length + keeps.length === 0) return { lacks, keeps }
-  const still = listEntries(await fetchCurrent())
+  const still = listEntries(await fetchLeaderRegistry())
   return { lacks: lacks.filter(entry => still.has(entry)), keeps: keeps.filter(entry => !still.has(entry)) }
 }

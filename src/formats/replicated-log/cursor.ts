@@ -7,9 +7,9 @@ export class ByteCursor {
   readonly #location: FilePosition
   #offset = 0
 
-  constructor(bytes: Uint8Array, position: FilePosition) {
+  constructor(bytes: Uint8Array, filePosition: FilePosition) {
     this.#bytes = bytes
-    this.#location = position
+    this.#location = filePosition
   }
 
   get done(): boolean {
@@ -24,15 +24,15 @@ export class ByteCursor {
   }
 
   take(length: number): Uint8Array {
-    const end = this.#offset + length
-    if (end > this.#bytes.length) {
+    const sliceEnd = this.#offset + length
+    if (sliceEnd > this.#bytes.length) {
       throw new ReplicatedLogDamageError(
         this.#location,
         `${length} bytes announced, ${this.#bytes.length - this.#offset} left`,
       )
     }
-    const slice = this.#bytes.subarray(this.#offset, end)
-    this.#offset = end
+    const slice = this.#bytes.subarray(this.#offset, sliceEnd)
+    this.#offset = sliceEnd
     return slice
   }
 

@@ -17,7 +17,7 @@ export interface ReplicaDescription {
   readonly end: number
   readonly holes: readonly number[]
   readonly unlearned: readonly number[]
-  readonly variables: { readonly [name: string]: VariableDescription }
+  readonly variables: { readonly [variableName: string]: VariableDescription }
 }
 
 /**
@@ -49,7 +49,7 @@ function describeVariable(name: string, variable: LogVariable): VariableDescript
 }
 
 /** Returns the reasons not to restore an intact replica, or an empty list. Call `markTrailingWritesLearned` first. */
-export function findReasonsNotToRestoreReplica(replica: Replica, variable: string): string[] {
+export function findReasonsNotToRestoreReplica(replica: Replica, variableName: string): string[] {
   const { status, holes, unlearned, variables } = replica
   const reasons: string[] = []
   if (status !== 'VOTING')
@@ -57,13 +57,13 @@ export function findReasonsNotToRestoreReplica(replica: Replica, variable: strin
   if (holes.length > 0) reasons.push(`it lacks ${positions(holes)}`)
   if (unlearned.length > 0) reasons.push(`it does not know what was chosen at ${positions(unlearned)}`)
   // Until the first agent joins an overlay network, its log is empty.
-  const isNew = variable === overlayVariableName && variables.size === 0
-  if (!variables.has(variable) && !isNew) reasons.push(`it holds no ${variable}`)
+  const isEmptyOverlayLog = variableName === overlayVariableName && variables.size === 0
+  if (!variables.has(variableName) && !isEmptyOverlayLog) reasons.push(`it holds no ${variableName}`)
   return reasons
 }
 
-function positions(list: readonly number[]): string {
-  const listText = list.slice(0, 5).join(', ')
-  const moreText = list.length > 5 ? ` and ${list.length - 5} more` : ''
-  return list.length === 1 ? `position ${listText}` : `positions ${listText}${moreText}`
+function positions(logPositions: readonly number[]): string {
+  const listText = logPositions.slice(0, 5).join(', ')
+  const moreText = logPositions.length > 5 ? ` and ${logPositions.length - 5} more` : ''
+  return logPositions.length === 1 ? `position ${listText}` : `positions ${listText}${moreText}`
 }

@@ -15,7 +15,7 @@ export const listAgentsOutOfService = ({
   unreachable,
   machines,
 }: RegistrySummary): readonly AgentOutOfService[] => [
-  ...[...agents, ...unreachable.map(agent => ({ ...agent, hostname: undefined }))].flatMap(
+  ...[...agents, ...unreachable.map(unreachableAgent => ({ ...unreachableAgent, hostname: undefined }))].flatMap(
     ({ id, hostname, drained }) => (drained ? [{ reason: 'drained', id, hostname } as const] : []),
   ),
   ...machines.flatMap(({ machine, mode }) =>

@@ -17,15 +17,15 @@ export interface OverlaySummary {
  * @throws ReplicatedLogDamageError if a required field is missing
  */
 export function summarizeOverlay(variable: LogVariable): OverlaySummary {
-  const state = decodeVariableMessage(variable, overlayVariableName)
-  const overlays = state.message(1, 'network')?.messages(3, 'overlays') ?? []
+  const stateMessage = decodeVariableMessage(variable, overlayVariableName)
+  const overlays = stateMessage.message(1, 'network')?.messages(3, 'overlays') ?? []
   return {
     overlays: overlays.map(overlay => ({ name: overlay.requiredText(1, 'name'), subnet: overlay.text(2) ?? null })),
-    agents: state.messages(2, 'agents').map(agent => ({
+    agents: stateMessage.messages(2, 'agents').map(agent => ({
       ip: agent.requiredText(1, 'ip'),
-      subnets: agent.messages(2, 'overlays').map(part => ({
-        overlay: part.requiredMessage(1, 'info').requiredText(1, 'name'),
-        subnet: part.text(2) ?? null,
+      subnets: agent.messages(2, 'overlays').map(agentOverlay => ({
+        overlay: agentOverlay.requiredMessage(1, 'info').requiredText(1, 'name'),
+        subnet: agentOverlay.text(2) ?? null,
       })),
     })),
   }

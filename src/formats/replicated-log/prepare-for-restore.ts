@@ -14,21 +14,21 @@ export interface LogPreparedForRestore {
 }
 
 /** Prepares a copied log for a restore. @throws Error that says why no cluster may be started from it */
-export function prepareLogForRestore(log: ReplicatedLogName, copiedFiles: LevelDbFiles): LogPreparedForRestore {
+export function prepareLogForRestore(logName: ReplicatedLogName, copiedFiles: LevelDbFiles): LogPreparedForRestore {
   const { files, settledPositions } = markTrailingWritesLearned(copiedFiles)
   const replica = readReplica(files)
-  const [concern] = findReasonsNotToRestoreReplica(replica, getLogVariableName(log))
-  if (concern) throw new Error(`the copy of ${log} can't be put under a group of masters: ${concern}`)
+  const [refusalReason] = findReasonsNotToRestoreReplica(replica, getLogVariableName(logName))
+  if (refusalReason) throw new Error(`the copy of ${logName} can't be put under a group of masters: ${refusalReason}`)
   return { files, replica, settled: settledPositions }
 }
 
 export type PreparedLogs = ReadonlyMap<ReplicatedLogName, LogPreparedForRestore>
 
 /** Prepares each log in a tar for a restore. @throws Error that says why no cluster may be started from them */
-export async function readPreparedLogs(tar: AsyncIterable<unknown>): Promise<PreparedLogs> {
-  const filesByLog = await readLogArchiveFiles(tar)
+export async function readPreparedLogs(tarStream: AsyncIterable<unknown>): Promise<PreparedLogs> {
+  const filesByLog = await readLogArchiveFiles(tarStream)
   if (!filesByLog.has('replicated_log')) throw new Error('it has no replicated_log')
-  return new Map([...filesByLog].map(([log, files]) => [log, prepareLogForRestore(log, files)]))
+  return new Map([...filesByLog].map(([logName, files]) => [logName, prepareLogForRestore(logName, files)]))
 }
 
 /** Returns the last position of the registry's log. */

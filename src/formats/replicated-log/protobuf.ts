@@ -18,73 +18,73 @@ export class ProtobufMessage {
    * Splits the bytes into fields.
    * @throws ReplicatedLogDamageError if the bytes are not a sequence of fields
    */
-  constructor(bytes: Uint8Array, name: string, position: FilePosition) {
-    this.name = name
-    this.location = position
-    this.#fields = readFields(bytes, name, position)
+  constructor(bytes: Uint8Array, messageName: string, filePosition: FilePosition) {
+    this.name = messageName
+    this.location = filePosition
+    this.#fields = readFields(bytes, messageName, filePosition)
   }
 
   /** Returns a varint field. If it occurs several times, the last value wins, as in proto2. */
-  varint(number: number): bigint | undefined {
-    return this.#all(number)
+  varint(fieldNumber: number): bigint | undefined {
+    return this.#all(fieldNumber)
       .map(field => (field.kind === 'varint' ? field.value : this.#wrongKind(field, 'a varint')))
       .at(-1)
   }
 
-  double(number: number): number | undefined {
-    return this.#all(number)
+  double(fieldNumber: number): number | undefined {
+    return this.#all(fieldNumber)
       .map(field => (field.kind === 'fixed64' ? field.bits : this.#wrongKind(field, 'a double')))
-      .map(bits => new DataView(bits.buffer, bits.byteOffset, 8).getFloat64(0, true))
+      .map(doubleBytes => new DataView(doubleBytes.buffer, doubleBytes.byteOffset, 8).getFloat64(0, true))
       .at(-1)
   }
 
-  bytes(number: number): Uint8Array | undefined {
-    return this.#allBytes(number).at(-1)
+  bytes(fieldNumber: number): Uint8Array | undefined {
+    return this.#allBytes(fieldNumber).at(-1)
   }
 
-  text(number: number): string | undefined {
-    const bytes = this.bytes(number)
-    return bytes && Buffer.from(bytes).toString('utf8')
+  text(fieldNumber: number): string | undefined {
+    const fieldBytes = this.bytes(fieldNumber)
+    return fieldBytes && Buffer.from(fieldBytes).toString('utf8')
   }
 
-  texts(number: number): string[] {
-    return this.#allBytes(number).map(bytes => Buffer.from(bytes).toString('utf8'))
+  texts(fieldNumber: number): string[] {
+    return this.#allBytes(fieldNumber).map(fieldBytes => Buffer.from(fieldBytes).toString('utf8'))
   }
 
   /** Returns a nested message. If the field occurs several times, the parts are merged, as in proto2. */
-  message(number: number, name: string): ProtobufMessage | undefined {
-    const parts = this.#allBytes(number)
-    return parts.length === 0
+  message(fieldNumber: number, fieldName: string): ProtobufMessage | undefined {
+    const encodedParts = this.#allBytes(fieldNumber)
+    return encodedParts.length === 0
       ? undefined
-      : new ProtobufMessage(Buffer.concat(parts), `${this.name}.${name}`, this.location)
+      : new ProtobufMessage(Buffer.concat(encodedParts), `${this.name}.${fieldName}`, this.location)
   }
 
-  messages(number: number, name: string): ProtobufMessage[] {
-    return this.#allBytes(number).map(
-      (bytes, index) => new ProtobufMessage(bytes, `${this.name}.${name}[${index}]`, this.location),
+  messages(fieldNumber: number, fieldName: string): ProtobufMessage[] {
+    return this.#allBytes(fieldNumber).map(
+      (fieldBytes, index) => new ProtobufMessage(fieldBytes, `${this.name}.${fieldName}[${index}]`, this.location),
     )
   }
 
-  required<T>(value: T | undefined, field: string): T {
-    if (value === undefined)
-      throw new ReplicatedLogDamageError(this.location, `${this.name}: the required field ${field} is missing`)
-    return value
+  required<T>(fieldValue: T | undefined, fieldName: string): T {
+    if (fieldValue === undefined)
+      throw new ReplicatedLogDamageError(this.location, `${this.name}: the required field ${fieldName} is missing`)
+    return fieldValue
   }
 
-  requiredText(number: number, name: string): string {
-    return this.required(this.text(number), name)
+  requiredText(fieldNumber: number, fieldName: string): string {
+    return this.required(this.text(fieldNumber), fieldName)
   }
 
-  requiredMessage(number: number, name: string): ProtobufMessage {
-    return this.required(this.message(number, name), name)
+  requiredMessage(fieldNumber: number, fieldName: string): ProtobufMessage {
+    return this.required(this.message(fieldNumber, fieldName), fieldName)
   }
 
-  #all(number: number): WireField[] {
-    return this.#fields.filter(field => field.number === number)
+  #all(fieldNumber: number): WireField[] {
+    return this.#fields.filter(field => field.number === fieldNumber)
   }
 
-  #allBytes(number: number): Uint8Array[] {
-    return this.#all(number).map(field => (field.kind === 'bytes' ? field.value : this.#wrongKind(field, 'bytes')))
+  #allBytes(fieldNumber: number): Uint8Array[] {
+    return this.#all(fieldNumber).map(field => (field.kind === 'bytes' ? field.value : this.#wrongKind(field, 'bytes')))
   }
 
   #wrongKind(field: WireField, expectedKind: string): never {
@@ -95,14 +95,14 @@ export class ProtobufMessage {
   }
 }
 
-function readFields(bytes: Uint8Array, name: string, position: FilePosition): WireField[] {
-  const cursor = new ByteCursor(bytes, position)
+function readFields(bytes: Uint8Array, messageName: string, filePosition: FilePosition): WireField[] {
+  const cursor = new ByteCursor(bytes, filePosition)
   const fields: WireField[] = []
   while (!cursor.done) {
     const tag = cursor.count()
-    const number = Math.floor(tag / 8)
-    if (number === 0) throw new ReplicatedLogDamageError(position, `${name}: a field has the number 0`)
-    fields.push(readField(number, tag % 8, cursor, name, position))
+    const fieldNumber = Math.floor(tag / 8)
+    if (fieldNumber === 0) throw new ReplicatedLogDamageError(filePosition, `${messageName}: a field has the number 0`)
+    fields.push(readField(fieldNumber, tag % 8, cursor, messageName, filePosition))
   }
   return fields
 }

@@ -54,8 +54,8 @@ function keyOf(position: number): string {
 /** Decodes one record. @throws ReplicatedLogDamageError if it breaks a rule that every Mesos master follows */
 export function readReplicaRecord(key: string, { value, place }: LevelDbValue): ReplicaMetadata | PaxosActionRecord {
   const record = new ProtobufMessage(value, `record ${JSON.stringify(key)}`, place)
-  const type = record.required(record.varint(1), 'type')
-  switch (type) {
+  const recordType = record.required(record.varint(1), 'type')
+  switch (recordType) {
     case 1n: {
       // Old Mesos versions wrote no status, which means that the replica votes (apache/mesos src/log/leveldb.cpp).
       const promise = record.requiredMessage(2, 'promise')
@@ -71,7 +71,7 @@ export function readReplicaRecord(key: string, { value, place }: LevelDbValue): 
       expectKey(key, metadataKey, place)
       return readMetadata(record.requiredMessage(4, 'metadata'))
     default:
-      throw new ReplicatedLogDamageError(place, `${record.name} is of the unknown type ${type}`)
+      throw new ReplicatedLogDamageError(place, `${record.name} is of the unknown type ${recordType}`)
   }
 }
 
@@ -83,32 +83,32 @@ function readMetadata(message: ProtobufMessage): ReplicaMetadata {
 }
 
 function readAction(message: ProtobufMessage): PaxosActionRecord {
-  const promised = message.required(message.varint(2), 'promised')
-  const performed = message.varint(3)
+  const promisedProposal = message.required(message.varint(2), 'promised')
+  const performedProposal = message.varint(3)
   const deed = readActionPayload(message)
   const isLearned = (message.varint(4) ?? 0n) !== 0n
   const problem =
-    (performed === undefined) !== (deed === undefined)
+    (performedProposal === undefined) !== (deed === undefined)
       ? 'has a type and was not performed, or the other way round'
-      : isLearned && performed === undefined
+      : isLearned && performedProposal === undefined
         ? 'was learned and never performed'
-        : performed !== undefined && performed > promised
-          ? `was performed for proposal ${performed}, above the promised ${promised}`
+        : performedProposal !== undefined && performedProposal > promisedProposal
+          ? `was performed for proposal ${performedProposal}, above the promised ${promisedProposal}`
           : undefined
   if (problem) throw new ReplicatedLogDamageError(message.location, `${message.name} ${problem}`)
   return { kind: 'action', position: readPosition(message, 1, 'position'), isLearned, deed, location: message.location }
 }
 
 function readActionPayload(message: ProtobufMessage): ActionPayload | undefined {
-  const type = message.varint(5)
-  switch (type) {
+  const actionType = message.varint(5)
+  switch (actionType) {
     case undefined:
       return undefined
     case 1n:
       return { type: 'NOP', tombstone: (message.message(6, 'nop')?.varint(1) ?? 0n) !== 0n }
     case 2n: {
-      const append = message.requiredMessage(7, 'append')
-      return { type: 'APPEND', bytes: append.required(append.bytes(1), 'bytes') }
+      const appendMessage = message.requiredMessage(7, 'append')
+      return { type: 'APPEND', bytes: appendMessage.required(appendMessage.bytes(1), 'bytes') }
     }
     case 3n:
       return {
@@ -116,12 +116,12 @@ function readActionPayload(message: ProtobufMessage): ActionPayload | undefined 
         to: readPosition(message.requiredMessage(8, 'truncate'), 1, 'to'),
       }
     default:
-      throw new ReplicatedLogDamageError(message.location, `${message.name} is of the unknown type ${type}`)
+      throw new ReplicatedLogDamageError(message.location, `${message.name} is of the unknown type ${actionType}`)
   }
 }
 
-function readPosition(message: ProtobufMessage, number: number, field: string): number {
-  const position = message.required(message.varint(number), field)
+function readPosition(message: ProtobufMessage, fieldNumber: number, field: string): number {
+  const position = message.required(message.varint(fieldNumber), field)
   if (position >= BigInt(Number.MAX_SAFE_INTEGER)) {
     throw new ReplicatedLogDamageError(message.location, `${message.name}: ${field} ${position} cannot be a position`)
   }
@@ -140,21 +140,21 @@ function expectKey(key: string, wanted: string, location: FilePosition): void {
  */
 export function readVariableOperation(bytes: Uint8Array, name: string, filePosition: FilePosition): VariableOperation {
   const message = new ProtobufMessage(bytes, name, filePosition)
-  const type = message.required(message.varint(1), 'type')
-  switch (type) {
+  const operationType = message.required(message.varint(1), 'type')
+  switch (operationType) {
     case 1n: {
-      const snapshot = message.requiredMessage(2, 'snapshot')
-      const entry = snapshot.requiredMessage(1, 'entry')
+      const snapshotMessage = message.requiredMessage(2, 'snapshot')
+      const variableEntry = snapshotMessage.requiredMessage(1, 'entry')
       return {
         type: 'SNAPSHOT',
-        name: entry.requiredText(1, 'name'),
-        uuid: uuidText(entry.required(entry.bytes(2), 'uuid'), entry),
-        value: entry.required(entry.bytes(3), 'value'),
+        name: variableEntry.requiredText(1, 'name'),
+        uuid: uuidText(variableEntry.required(variableEntry.bytes(2), 'uuid'), variableEntry),
+        value: variableEntry.required(variableEntry.bytes(3), 'value'),
       }
     }
     case 2n: {
-      const expunge = message.requiredMessage(3, 'expunge')
-      return { type: 'EXPUNGE', name: expunge.requiredText(1, 'name') }
+      const expungeMessage = message.requiredMessage(3, 'expunge')
+      return { type: 'EXPUNGE', name: expungeMessage.requiredText(1, 'name') }
     }
     case 3n:
       throw new ReplicatedLogDamageError(
@@ -162,7 +162,7 @@ export function readVariableOperation(bytes: Uint8Array, name: string, filePosit
         `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`,
       )
     default:
-      throw new ReplicatedLogDamageError(filePosition, `${name} is of the unknown type ${type}`)
+      throw new ReplicatedLogDamageError(filePosition, `${name} is of the unknown type ${operationType}`)
   }
 }
 

@@ -110,68 +110,68 @@ export const readRegistryLeaderId = (variable: LogVariable): string | undefined 
  */
 function registryIn(variable: LogVariable): MesosRegistry {
   const rootMessage = decodeVariableMessage(variable, registryVariableName)
-  const agentsIn = (number: number, name: string) => rootMessage.message(number, name)?.messages(1, 'slaves') ?? []
+  const readAgents = (number: number, name: string) => rootMessage.message(number, name)?.messages(1, 'slaves') ?? []
   return {
     slaves: {
-      slaves: agentsIn(2, 'slaves').map(agent => {
+      slaves: readAgents(2, 'slaves').map(agent => {
         const info = agent.requiredMessage(1, 'info')
         return { info: { hostname: info.requiredText(1, 'hostname'), id: idIn(info, 6) }, ...standingIn(agent, 2, 3) }
       }),
     },
-    unreachable: { slaves: agentsIn(7, 'unreachable').map(lostIn) },
-    gone: { slaves: agentsIn(8, 'gone').map(lostIn) },
+    unreachable: { slaves: readAgents(7, 'unreachable').map(lostIn) },
+    gone: { slaves: readAgents(8, 'gone').map(lostIn) },
     machines: {
       machines: (rootMessage.message(3, 'machines')?.messages(1, 'machines') ?? []).map(machine => {
-        const info = machine.requiredMessage(1, 'info')
-        const mode = machineModes[Number(info.varint(2) ?? 0n) - 1]
-        return { info: { id: machineIn(info.requiredMessage(1, 'id')), mode } }
+        const machineInfo = machine.requiredMessage(1, 'info')
+        const mode = machineModes[Number(machineInfo.varint(2) ?? 0n) - 1]
+        return { info: { id: machineIn(machineInfo.requiredMessage(1, 'id')), mode } }
       }),
     },
     schedules: rootMessage.messages(4, 'schedules').map(schedule => ({
       windows: schedule.messages(1, 'windows').map(windowIn),
     })),
     quotas: rootMessage.messages(5, 'quotas').map(quota => {
-      const info = quota.requiredMessage(1, 'info')
-      const guarantee = info.messages(3, 'guarantee').map(resource => {
+      const quotaInfo = quota.requiredMessage(1, 'info')
+      const guarantee = quotaInfo.messages(3, 'guarantee').map(resource => {
         const scalar = resource.message(3, 'scalar')
         return { name: resource.requiredText(1, 'name'), scalar: scalar && amountIn(scalar) }
       })
-      return { info: { role: info.text(1) ?? '*', guarantee } }
+      return { info: { role: quotaInfo.text(1) ?? '*', guarantee } }
     }),
-    quota_configs: rootMessage.messages(11, 'quota_configs').map(config => ({
-      role: config.requiredText(1, 'role'),
-      guarantees: amountsIn(config, 2, 'guarantees'),
-      limits: amountsIn(config, 3, 'limits'),
+    quota_configs: rootMessage.messages(11, 'quota_configs').map(quotaConfig => ({
+      role: quotaConfig.requiredText(1, 'role'),
+      guarantees: amountsIn(quotaConfig, 2, 'guarantees'),
+      limits: amountsIn(quotaConfig, 3, 'limits'),
     })),
-    weights: rootMessage.messages(6, 'weights').map(weight => {
-      const info = weight.requiredMessage(1, 'info')
-      return { info: { role: info.text(2) ?? '*', weight: info.required(info.double(1), 'weight') } }
+    weights: rootMessage.messages(6, 'weights').map(weightEntry => {
+      const weightInfo = weightEntry.requiredMessage(1, 'info')
+      return { info: { role: weightInfo.text(2) ?? '*', weight: weightInfo.required(weightInfo.double(1), 'weight') } }
     }),
     minimum_capabilities: rootMessage
       .messages(10, 'minimum_capabilities')
-      .map(entry => ({ capability: entry.requiredText(1, 'capability') })),
+      .map(capabilityEntry => ({ capability: capabilityEntry.requiredText(1, 'capability') })),
   }
 }
 
-const idIn = (message: ProtobufMessage, number: number) => ({
-  value: message.requiredMessage(number, 'id').requiredText(1, 'value'),
+const idIn = (message: ProtobufMessage, fieldNumber: number) => ({
+  value: message.requiredMessage(fieldNumber, 'id').requiredText(1, 'value'),
 })
 
-const standingIn = (agent: ProtobufMessage, drainInfo: number, deactivated: number): z.output<typeof standing> => ({
+const standingIn = (agent: ProtobufMessage, drainField: number, deactivated: number): z.output<typeof standing> => ({
   deactivated: (agent.varint(deactivated) ?? 0n) !== 0n,
-  drain_info: agent.message(drainInfo, 'drain_info') && {},
+  drain_info: agent.message(drainField, 'drain_info') && {},
 })
 
-const machineIn = (id: ProtobufMessage) => ({ hostname: id.text(1) ?? '', ip: id.text(2) ?? '' })
+const machineIn = (idMessage: ProtobufMessage) => ({ hostname: idMessage.text(1) ?? '', ip: idMessage.text(2) ?? '' })
 
 function windowIn(window: ProtobufMessage): MaintenanceWindow {
   const unavailability = window.requiredMessage(2, 'unavailability')
-  const duration = unavailability.message(2, 'duration')
+  const durationMessage = unavailability.message(2, 'duration')
   return {
     machine_ids: window.messages(1, 'machine_ids').map(machineIn),
     unavailability: {
       start: { nanoseconds: nanosecondsIn(unavailability.requiredMessage(1, 'start')) },
-      duration: duration && { nanoseconds: nanosecondsIn(duration) },
+      duration: durationMessage && { nanoseconds: nanosecondsIn(durationMessage) },
     },
   }
 }
@@ -179,18 +179,18 @@ function windowIn(window: ProtobufMessage): MaintenanceWindow {
 const nanosecondsIn = (time: ProtobufMessage): bigint => BigInt.asIntN(64, time.required(time.varint(1), 'nanoseconds'))
 
 function lostIn(agent: ProtobufMessage): z.output<typeof lost> {
-  const timestamp = agent.requiredMessage(2, 'timestamp')
-  return { id: idIn(agent, 1), timestamp: { nanoseconds: nanosecondsIn(timestamp) }, ...standingIn(agent, 3, 4) }
+  const timeMessage = agent.requiredMessage(2, 'timestamp')
+  return { id: idIn(agent, 1), timestamp: { nanoseconds: nanosecondsIn(timeMessage) }, ...standingIn(agent, 3, 4) }
 }
 
 const amountIn = (scalar: ProtobufMessage) => ({ value: scalar.required(scalar.double(1), 'value') })
 
 /** Reads a map from resource names to amounts. Protobuf encodes a map as repeated messages of key and value. */
-const amountsIn = (message: ProtobufMessage, number: number, name: string) =>
+const amountsIn = (message: ProtobufMessage, fieldNumber: number, fieldName: string) =>
   Object.fromEntries(
     message
-      .messages(number, name)
-      .map(entry => [entry.text(1) ?? '', amountIn(entry.requiredMessage(2, 'value'))] as const),
+      .messages(fieldNumber, fieldName)
+      .map(mapEntry => [mapEntry.text(1) ?? '', amountIn(mapEntry.requiredMessage(2, 'value'))] as const),
   )
 
 export const toRegistrySummary = (registry: MesosRegistry): RegistrySummary => ({
@@ -233,12 +233,12 @@ const lostAgent = ({ id, timestamp, ...statusFields }: z.output<typeof lost>): U
 })
 
 const amountsOf = (amounts: Readonly<Record<string, { readonly value: number }>> = {}): Quota['limits'] =>
-  Object.fromEntries(Object.entries(amounts).map(([name, { value }]) => [name, value]))
+  Object.fromEntries(Object.entries(amounts).map(([resourceName, { value }]) => [resourceName, value]))
 
 /**
  * Converts a quota from before quota v2 (Mesos 1.9), when a guarantee was also a limit (apache/mesos docs/quota.md).
  */
-function oldQuota(role: string, guarantee: z.output<typeof resources> = []): Quota {
-  const guarantees = Object.fromEntries(guarantee.map(({ name, scalar }) => [name, scalar?.value ?? 0]))
+function oldQuota(role: string, guaranteedResources: z.output<typeof resources> = []): Quota {
+  const guarantees = Object.fromEntries(guaranteedResources.map(({ name, scalar }) => [name, scalar?.value ?? 0]))
   return { role, guarantees, limits: guarantees }
 }

@@ -19,8 +19,8 @@ export interface LogVariable {
  * Parses the value of a replicated log variable as a protobuf message.
  * @throws ReplicatedLogDamageError
  */
-export const decodeVariableMessage = ({ value, position }: LogVariable, name: string): ProtobufMessage =>
-  new ProtobufMessage(value, name, { file: `${name} at position ${position}`, offset: 0 })
+export const decodeVariableMessage = ({ value, position }: LogVariable, variableName: string): ProtobufMessage =>
+  new ProtobufMessage(value, variableName, { file: `${variableName} at position ${position}`, offset: 0 })
 
 export interface Replica {
   readonly status: ReplicaStatus
@@ -41,7 +41,7 @@ export function readReplica(files: LevelDbFiles): Replica {
 }
 
 function replicaOf({ values, tornTails }: LevelDbContents): Replica {
-  const records = [...values].map(([key, entry]) => readReplicaRecord(key, entry))
+  const records = [...values].map(([recordKey, storedValue]) => readReplicaRecord(recordKey, storedValue))
   const metadata = records.find(record => record.kind === 'metadata')
   if (!metadata)
     throw new ReplicatedLogDamageError(
@@ -72,24 +72,24 @@ function truncatesTo({ isLearned, position, deed }: PaxosActionRecord): number {
   return deed?.type === 'NOP' && deed.tombstone ? position + 1 : 0
 }
 
-function holesIn(actions: readonly PaxosActionRecord[], begin: number, end: number): number[] {
+function holesIn(actions: readonly PaxosActionRecord[], firstPosition: number, lastPosition: number): number[] {
   const holes: number[] = []
-  let nextPosition = begin
-  const advanceTo = (position: number, filePosition: { readonly file: string; readonly offset?: number }) => {
-    if (holes.length + position - nextPosition > maxHoles) {
+  let nextPosition = firstPosition
+  const advanceTo = (targetPosition: number, filePosition: { readonly file: string; readonly offset?: number }) => {
+    if (holes.length + targetPosition - nextPosition > maxHoles) {
       throw new ReplicatedLogDamageError(
         filePosition,
-        `more than ${maxHoles} positions are unknown before position ${position}`,
+        `more than ${maxHoles} positions are unknown before position ${targetPosition}`,
       )
     }
-    for (; nextPosition < position; nextPosition++) holes.push(nextPosition)
+    for (; nextPosition < targetPosition; nextPosition++) holes.push(nextPosition)
   }
   for (const { position, location } of actions) {
-    if (position < begin) continue
+    if (position < firstPosition) continue
     advanceTo(position, location)
     nextPosition = position + 1
   }
-  advanceTo(end + 1, actions.at(-1)?.location ?? { file: 'CURRENT' })
+  advanceTo(lastPosition + 1, actions.at(-1)?.location ?? { file: 'CURRENT' })
   return holes
 }
 

@@ -14,8 +14,8 @@ const fieldAction = Buffer.from([0x1a])
 const isLearned = Buffer.from([0x20, 1])
 
 function learned({ value, place }: LevelDbValue): Buffer {
-  const action = new ProtobufMessage(value, 'record', place).bytes(3) ?? Buffer.alloc(0)
-  return Buffer.concat([typeAction, fieldAction, encodeLengthPrefixed(Buffer.concat([action, isLearned]))])
+  const actionBytes = new ProtobufMessage(value, 'record', place).bytes(3) ?? Buffer.alloc(0)
+  return Buffer.concat([typeAction, fieldAction, encodeLengthPrefixed(Buffer.concat([actionBytes, isLearned]))])
 }
 
 /**
@@ -32,12 +32,12 @@ export function markTrailingWritesLearned(files: LevelDbFiles): {
   while (unlearnedSet.has(tailStart - 1)) tailStart--
   if (tailStart > end) return { files, settledPositions: [] }
   const settledPositions: number[] = []
-  const values = [...readLevelDb(files).values].flatMap(([key, entry]): (readonly [string, Uint8Array])[] => {
+  const settledEntries = [...readLevelDb(files).values].flatMap(([key, entry]): (readonly [string, Uint8Array])[] => {
     const record = readReplicaRecord(key, entry)
     if (record.kind !== 'action' || record.position < tailStart) return [[key, entry.value]]
     if (record.deed === undefined) return [] // Drop a position that was only promised and has no value.
     settledPositions.push(record.position)
     return [[key, learned(entry)]]
   })
-  return { files: buildLevelDbFiles(new Map(values)), settledPositions }
+  return { files: buildLevelDbFiles(new Map(settledEntries)), settledPositions }
 }

@@ -14,16 +14,16 @@ export interface CommandLine {
  */
 export function resolveCommandLine(
   { setting, program, args }: UnitCommand,
-  unitFiles: string,
+  unitFilesText: string,
   variables: ReadonlyMap<string, string>,
 ): CommandLine {
   const shownArgs = args.join(' ')
-  const matchingLines = listUnitFileValues(unitFiles, setting).flatMap(line => {
-    const [firstWord = '', ...words] = splitWords(line)
-    const [, ...captures] = new RegExp(`^${words.map(toPattern).join(' ')}$`, 's').exec(shownArgs) ?? []
-    const isSame = firstWord.endsWith(program.replace(/.*\//, '')) && captures.length === words.length
-    return isSame && (words.length > 0 || shownArgs === '')
-      ? [{ words: captures, prefixes: /^[-@:+!]*/.exec(firstWord)?.[0] ?? '' }]
+  const matchingLines = listUnitFileValues(unitFilesText, setting).flatMap(settingValue => {
+    const [firstWord = '', ...argumentWords] = splitWords(settingValue)
+    const [, ...resolvedWords] = new RegExp(`^${argumentWords.map(toPattern).join(' ')}$`, 's').exec(shownArgs) ?? []
+    const isSame = firstWord.endsWith(program.replace(/.*\//, '')) && resolvedWords.length === argumentWords.length
+    return isSame && (argumentWords.length > 0 || shownArgs === '')
+      ? [{ words: resolvedWords, prefixes: /^[-@:+!]*/.exec(firstWord)?.[0] ?? '' }]
       : []
   })
   const { words = args, prefixes = '' } = matchingLines.at(-1) ?? {}
@@ -32,8 +32,8 @@ export function resolveCommandLine(
 }
 
 /** Returns the values of a setting, from the last empty one on, which resets the list. */
-export function listUnitFileValues(unitFiles: string, setting: string): readonly string[] {
-  const values = unitFiles
+export function listUnitFileValues(unitFilesText: string, setting: string): readonly string[] {
+  const values = unitFilesText
     .replaceAll(/^[ \t]*[#;].*\n/gm, '')
     .replaceAll(/\\\r?\n/g, ' ')
     .split('\n')
@@ -59,7 +59,7 @@ const splitWords = (text: string): readonly string[] =>
 const toPattern = (word: string): string =>
   `(${word
     .split(/(?:%.)+/)
-    .map(text => text.replaceAll(/[^\w ]/g, '\\$&'))
+    .map(literalText => literalText.replaceAll(/[^\w ]/g, '\\$&'))
     .join('\\S*')})`
 
 /** `$NAME` as a word of its own is split into words. `${NAME}` is not, and may stand anywhere. */

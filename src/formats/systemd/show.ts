@@ -19,28 +19,28 @@ export interface ShownUnit {
   readonly environmentFiles: readonly { readonly path: string; readonly isOptional: boolean }[]
 }
 
-export const parseShownUnits = (text: string): readonly ShownUnit[] =>
-  text
+export const parseShownUnits = (showOutput: string): readonly ShownUnit[] =>
+  showOutput
     .split('\n\n')
     .map(parseUnit)
     .filter(({ name }) => name !== '')
 
-function parseUnit(text: string): ShownUnit {
-  const lines = text.split('\n')
-  const getAll = (property: string): readonly string[] =>
+function parseUnit(showOutput: string): ShownUnit {
+  const lines = showOutput.split('\n')
+  const getValues = (property: string): readonly string[] =>
     lines.flatMap(line => (line.startsWith(`${property}=`) ? [line.slice(property.length + 1)] : []))
-  const get = (property: string): string => getAll(property)[0] ?? ''
+  const get = (property: string): string => getValues(property)[0] ?? ''
   return {
     name: get('Id').replace(/\.service$/, ''),
     get,
-    commands: (['ExecStartPre', 'ExecStart'] as const).flatMap(setting =>
-      getAll(setting).flatMap(text => parseCommand(setting, text)),
+    commands: (['ExecStartPre', 'ExecStart'] as const).flatMap(execSetting =>
+      getValues(execSetting).flatMap(commandText => parseCommand(execSetting, commandText)),
     ),
     environment: parseEnvironment(get('Environment')),
     // systemd 219 prints this property without its last letter.
-    environmentFiles: [...getAll('EnvironmentFiles'), ...getAll('EnvironmentFile')].flatMap(line => {
-      const [, path, ignoresErrors] = /^(.+) \(ignore_errors=(yes|no)\)$/.exec(line) ?? []
-      return path === undefined ? [] : [{ path, isOptional: ignoresErrors === 'yes' }]
+    environmentFiles: [...getValues('EnvironmentFiles'), ...getValues('EnvironmentFile')].flatMap(fileSetting => {
+      const [, path, ignoreErrorsText] = /^(.+) \(ignore_errors=(yes|no)\)$/.exec(fileSetting) ?? []
+      return path === undefined ? [] : [{ path, isOptional: ignoreErrorsText === 'yes' }]
     }),
   }
 }
@@ -55,10 +55,10 @@ function parseEnvironment(text: string): readonly (readonly [string, string])[] 
   const assignments: [string, string][] = []
   for (const [, quotedWord, plainWord = ''] of text.matchAll(/"((?:[^"\\]|\\.)*)"(?!\S)|(\S+)/g)) {
     const word = quotedWord?.replace(/\\(.)/g, '$1') ?? plainWord
-    const [, name, value = ''] = /^(\w+)=(.*)$/s.exec(word) ?? []
-    const previous = assignments.at(-1)
-    if (name !== undefined) assignments.push([name, value])
-    else if (previous) previous[1] += ` ${word}`
+    const [, variableName, value = ''] = /^(\w+)=(.*)$/s.exec(word) ?? []
+    const lastAssignment = assignments.at(-1)
+    if (variableName !== undefined) assignments.push([variableName, value])
+    else if (lastAssignment) lastAssignment[1] += ` ${word}`
   }
   return assignments
 }

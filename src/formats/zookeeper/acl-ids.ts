@@ -19,23 +19,23 @@ export class AclIdTable {
   idOfShared(acl: readonly Acl[]): number {
     const knownId = this.#idByAcl.get(acl)
     if (knownId !== undefined) return knownId
-    const id = this.idOf(acl)
-    this.#idByAcl.set(acl, id)
-    return id
+    const aclId = this.idOf(acl)
+    this.#idByAcl.set(acl, aclId)
+    return aclId
   }
 
   idOf(acl: readonly Acl[]): number {
     if (isOpenAcl(acl)) return OPEN_ACL_ID
-    const key = JSON.stringify(acl)
-    const knownId = this.#ids.get(key)
+    const aclJson = JSON.stringify(acl)
+    const knownId = this.#ids.get(aclJson)
     if (knownId !== undefined) return knownId
-    const id = this.#lists.push(acl)
-    this.#ids.set(key, id)
-    return id
+    const newId = this.#lists.push(acl)
+    this.#ids.set(aclJson, newId)
+    return newId
   }
 
   /** Returns the ACL with this id, or undefined if the id is unknown. */
-  list(id: number): readonly Acl[] | undefined {
-    return id === OPEN_ACL_ID ? OPEN_ACL : this.#lists[id - 1]
+  list(aclId: number): readonly Acl[] | undefined {
+    return aclId === OPEN_ACL_ID ? OPEN_ACL : this.#lists[aclId - 1]
   }
 }

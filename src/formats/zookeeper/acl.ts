@@ -25,9 +25,9 @@ export const isIdenticalAcl = (acl: readonly Acl[], otherAcl: readonly Acl[]): b
 /** The open ACL, serialized as a Jute vector. */
 const OPEN_BYTES = Buffer.from('\0\0\0\x01\0\0\0\x1f\0\0\0\x05world\0\0\0\x06anyone', 'latin1')
 
-/** Returns the length of the serialized open ACL if it starts at `pos`, otherwise 0. */
-export function matchOpenAclBytes(bytes: Uint8Array, pos: number, end: number): number {
-  if (end - pos < OPEN_BYTES.length) return 0
-  for (let offset = 0; offset < OPEN_BYTES.length; offset++) if (bytes[pos + offset] !== OPEN_BYTES[offset]) return 0
+/** Returns the length of the serialized open ACL if it starts at `start`, otherwise 0. */
+export function matchOpenAclBytes(bytes: Uint8Array, start: number, end: number): number {
+  if (end - start < OPEN_BYTES.length) return 0
+  for (let offset = 0; offset < OPEN_BYTES.length; offset++) if (bytes[start + offset] !== OPEN_BYTES[offset]) return 0
   return OPEN_BYTES.length
 }

@@ -14,32 +14,32 @@ export const adler32 = (bytes: Uint8Array, start = 0, end = bytes.length, seed =
   adler32FromView(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, end, seed)
 
 /** Like `adler32`, but takes an existing DataView. Not creating one matters with millions of small records. */
-export function adler32FromView(bytes: DataView, start: number, end: number, seed = 1): number {
-  let low = seed & 0xffff
-  let high = seed >>> 16
+export function adler32FromView(view: DataView, start: number, end: number, seed = 1): number {
+  let lowSum = seed & 0xffff
+  let highSum = seed >>> 16
   let offset = start
-  for (const lastOffset = end - BYTES_AT_ONCE; offset <= lastOffset; ) {
+  for (const lastBlockStart = end - BYTES_AT_ONCE; offset <= lastBlockStart; ) {
     let evenSum = 0 // Sums of bytes 0 and 2 of each group of four.
     let oddSum = 0 // Sums of bytes 1 and 3.
     let evenTotal = 0 // Running sums of those sums, which give how often the high sum contains each byte.
     let oddTotal = 0
-    for (const stop = offset + BYTES_AT_ONCE; offset < stop; offset += 4) {
-      const word = bytes.getInt32(offset, true)
+    for (const blockEnd = offset + BYTES_AT_ONCE; offset < blockEnd; offset += 4) {
+      const word = view.getInt32(offset, true)
       evenSum += word & 0x00ff00ff
       oddSum += (word >>> 8) & 0x00ff00ff
       evenTotal = (evenTotal + evenSum) | 0
       oddTotal = (oddTotal + oddSum) | 0
     }
-    const sums = (evenTotal & 0xffff) + (evenTotal >>> 16) + (oddTotal & 0xffff) + (oddTotal >>> 16)
-    // `sums` weights each byte like the first of its group of four, so the other three are counted one, two and three
+    const weightedSum = (evenTotal & 0xffff) + (evenTotal >>> 16) + (oddTotal & 0xffff) + (oddTotal >>> 16)
+    // `weightedSum` weights each byte like the first of its group of four, so the other three are counted one, two and three
     // times too often.
-    const tooOften = (oddSum & 0xffff) + 2 * (evenSum >>> 16) + 3 * (oddSum >>> 16)
-    high = (high + BYTES_AT_ONCE * low + 4 * sums - tooOften) % MODULUS
-    low = (low + (evenSum & 0xffff) + (evenSum >>> 16) + (oddSum & 0xffff) + (oddSum >>> 16)) % MODULUS
+    const overcount = (oddSum & 0xffff) + 2 * (evenSum >>> 16) + 3 * (oddSum >>> 16)
+    highSum = (highSum + BYTES_AT_ONCE * lowSum + 4 * weightedSum - overcount) % MODULUS
+    lowSum = (lowSum + (evenSum & 0xffff) + (evenSum >>> 16) + (oddSum & 0xffff) + (oddSum >>> 16)) % MODULUS
   }
   for (; offset < end; offset++) {
-    low += bytes.getUint8(offset)
-    high += low
+    lowSum += view.getUint8(offset)
+    highSum += lowSum
   }
-  return (((high % MODULUS) << 16) | (low % MODULUS)) >>> 0
+  return (((highSum % MODULUS) << 16) | (lowSum % MODULUS)) >>> 0
 }

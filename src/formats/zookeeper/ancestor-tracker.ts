@@ -15,39 +15,39 @@ export class AncestorTracker {
   depthFirst = true
 
   /** Returns the parent's snapshot index. Undefined for the root, or if the order does not reveal it. */
-  parentOf(znode: SnapshotZnode, position: number): number | undefined {
+  parentOf(znode: SnapshotZnode, snapshotIndex: number): number | undefined {
     const { bytes, pathStart, pathEnd } = znode
     if (pathStart === pathEnd) {
       if (this.#places.length > 0) throw new DamagedFileError(0, 'one root', 'a second one')
-      this.#remember(0, position)
+      this.#remember(0, snapshotIndex)
       return undefined
     }
     if (this.#places.length === 0) throw new DamagedFileError(0, 'the root as the first znode', znode.key)
-    const length = Math.max(findLastSlash(bytes, pathStart, pathEnd) - pathStart, 0)
-    while ((this.#lengths.at(-1) ?? 0) > length) {
+    const parentLength = Math.max(findLastSlash(bytes, pathStart, pathEnd) - pathStart, 0)
+    while ((this.#lengths.at(-1) ?? 0) > parentLength) {
       this.#lengths.pop()
       this.#places.pop()
     }
-    if (this.#lengths.at(-1) !== length || !this.#begins(bytes, pathStart, length)) {
+    if (this.#lengths.at(-1) !== parentLength || !this.#begins(bytes, pathStart, parentLength)) {
       this.depthFirst = false
       return undefined
     }
-    const parent = this.#places.at(-1)
-    const size = pathEnd - pathStart
-    if (size > this.#path.length) this.#path = Buffer.concat([this.#path], 2 * size)
-    bytes.copy(this.#path, length, pathStart + length, pathEnd)
-    this.#remember(size, position)
-    return parent
+    const parentIndex = this.#places.at(-1)
+    const pathLength = pathEnd - pathStart
+    if (pathLength > this.#path.length) this.#path = Buffer.concat([this.#path], 2 * pathLength)
+    bytes.copy(this.#path, parentLength, pathStart + parentLength, pathEnd)
+    this.#remember(pathLength, snapshotIndex)
+    return parentIndex
   }
 
-  #remember(length: number, position: number): void {
-    this.#lengths.push(length)
-    this.#places.push(position)
+  #remember(pathLength: number, snapshotIndex: number): void {
+    this.#lengths.push(pathLength)
+    this.#places.push(snapshotIndex)
   }
 
   /** Whether the last path and this one start with the same `length` bytes. */
-  #begins(bytes: Buffer, start: number, length: number): boolean {
-    for (let index = length - 1; index >= 0; index--) if (this.#path[index] !== bytes[start + index]) return false
+  #begins(bytes: Buffer, pathStart: number, length: number): boolean {
+    for (let index = length - 1; index >= 0; index--) if (this.#path[index] !== bytes[pathStart + index]) return false
     return true
   }
 }

@@ -33,35 +33,35 @@ export class ByteArena {
   #usedBytes = BLOCK_BYTES
 
   /** Allocates `roundUpToSizeClass(bytes)` bytes and returns their address, which is never 0. */
-  take(bytes: number): number {
-    const size = roundUpToSizeClass(bytes)
-    if (size > LARGEST_SHARED) return this.#add(size) * UNITS_PER_BLOCK
-    const units = size / UNIT
-    const freeAddress = this.#freeLists[units] ?? 0
+  take(byteCount: number): number {
+    const roundedSize = roundUpToSizeClass(byteCount)
+    if (roundedSize > LARGEST_SHARED) return this.#add(roundedSize) * UNITS_PER_BLOCK
+    const unitCount = roundedSize / UNIT
+    const freeAddress = this.#freeLists[unitCount] ?? 0
     if (freeAddress !== 0) {
-      this.#freeLists[units] = this.block(freeAddress).view.getUint32(this.start(freeAddress))
+      this.#freeLists[unitCount] = this.block(freeAddress).view.getUint32(this.start(freeAddress))
       return freeAddress
     }
-    if (this.#usedBytes + size > BLOCK_BYTES) {
+    if (this.#usedBytes + roundedSize > BLOCK_BYTES) {
       this.#shared = this.#add(BLOCK_BYTES)
       this.#usedBytes = 0
     }
     const address = this.#shared * UNITS_PER_BLOCK + this.#usedBytes / UNIT
-    this.#usedBytes += size
+    this.#usedBytes += roundedSize
     return address
   }
 
-  /** Frees a piece. `bytes` must be the size that was passed to `take`. */
-  release(address: number, bytes: number): void {
-    const size = roundUpToSizeClass(bytes)
-    if (size > LARGEST_SHARED) {
-      const number = Math.floor(address / UNITS_PER_BLOCK)
-      this.#blocks[number] = NOTHING
-      this.#freeBlocks.push(number)
+  /** Frees a piece. `byteCount` must be the size that was passed to `take`. */
+  release(address: number, byteCount: number): void {
+    const roundedSize = roundUpToSizeClass(byteCount)
+    if (roundedSize > LARGEST_SHARED) {
+      const blockIndex = Math.floor(address / UNITS_PER_BLOCK)
+      this.#blocks[blockIndex] = NOTHING
+      this.#freeBlocks.push(blockIndex)
       return
     }
-    this.block(address).view.setUint32(this.start(address), this.#freeLists[size / UNIT] ?? 0)
-    this.#freeLists[size / UNIT] = address
+    this.block(address).view.setUint32(this.start(address), this.#freeLists[roundedSize / UNIT] ?? 0)
+    this.#freeLists[roundedSize / UNIT] = address
   }
 
   block(address: number): ArenaBlock {
@@ -73,16 +73,16 @@ export class ByteArena {
     return (address & (UNITS_PER_BLOCK - 1)) * UNIT
   }
 
-  #add(size: number): number {
-    const block = new ArenaBlock(size)
-    const freeBlock = this.#freeBlocks.pop()
-    if (freeBlock !== undefined) {
-      this.#blocks[freeBlock] = block
-      return freeBlock
+  #add(blockBytes: number): number {
+    const block = new ArenaBlock(blockBytes)
+    const freeBlockIndex = this.#freeBlocks.pop()
+    if (freeBlockIndex !== undefined) {
+      this.#blocks[freeBlockIndex] = block
+      return freeBlockIndex
     }
-    const number = this.#blocks.push(block) - 1
-    if (number >= MAX_BLOCKS) throw new RangeError(`more than ${MAX_BLOCKS} blocks of znodes`)
-    return number
+    const blockIndex = this.#blocks.push(block) - 1
+    if (blockIndex >= MAX_BLOCKS) throw new RangeError(`more than ${MAX_BLOCKS} blocks of znodes`)
+    return blockIndex
   }
 }
 
@@ -90,8 +90,8 @@ export class ByteArena {
  * Rounds up to one of a few sizes, so that freed pieces can be reused: multiples of 8 up to 512, then eight steps per
  * doubling.
  */
-export function roundUpToSizeClass(bytes: number): number {
-  if (bytes <= 512) return Math.max(UNIT, Math.ceil(bytes / UNIT) * UNIT)
-  const step = 2 ** (28 - Math.clz32(bytes - 1))
-  return Math.ceil(bytes / step) * step
+export function roundUpToSizeClass(byteCount: number): number {
+  if (byteCount <= 512) return Math.max(UNIT, Math.ceil(byteCount / UNIT) * UNIT)
+  const stepBytes = 2 ** (28 - Math.clz32(byteCount - 1))
+  return Math.ceil(byteCount / stepBytes) * stepBytes
 }

@@ -22,8 +22,8 @@ export class BufferedStreamReader {
   #summedTo = 0
   #sum = 1
 
-  constructor(pieces: Pieces) {
-    this.#pieces = pieces[Symbol.asyncIterator]()
+  constructor(sourceChunks: Pieces) {
+    this.#pieces = sourceChunks[Symbol.asyncIterator]()
   }
 
   /** The offset of `offset` in the stream. */
@@ -35,35 +35,35 @@ export class BufferedStreamReader {
     return this.bytes.length - this.offset
   }
 
-  /** Waits until `count` bytes can be read at `offset`. False if the stream ends before. */
-  async fill(count: number): Promise<boolean> {
-    if (this.available >= count) return true
+  /** Waits until `byteCount` bytes can be read at `offset`. False if the stream ends before. */
+  async fill(byteCount: number): Promise<boolean> {
+    if (this.available >= byteCount) return true
     const chunks: Uint8Array[] = this.available > 0 ? [this.bytes.subarray(this.offset)] : []
-    let length = this.available
+    let bufferedLength = this.available
     this.#sumTaken()
     this.#takenBefore += this.offset
     this.#summedTo = 0
     this.offset = 0
-    while (length < count) {
+    while (bufferedLength < byteCount) {
       // Copy the last chunk, because the source may reuse its buffer for the next one.
       const lastChunk = chunks.pop()
       if (lastChunk) chunks.push(Buffer.from(lastChunk))
-      const piece = await this.#nextPiece()
-      if (!piece) break
+      const chunk = await this.#nextPiece()
+      if (!chunk) break
       // Copies only a record that spans two pieces; the rest is read in place.
-      const wantedBytes = chunks.length === 0 ? piece.length : Math.min(count - length, piece.length)
-      chunks.push(piece.subarray(0, wantedBytes))
-      length += wantedBytes
-      if (wantedBytes < piece.length) this.#remainder = piece.subarray(wantedBytes)
+      const wantedBytes = chunks.length === 0 ? chunk.length : Math.min(byteCount - bufferedLength, chunk.length)
+      chunks.push(chunk.subarray(0, wantedBytes))
+      bufferedLength += wantedBytes
+      if (wantedBytes < chunk.length) this.#remainder = chunk.subarray(wantedBytes)
     }
     const [firstChunk] = chunks
-    this.bytes = firstChunk && chunks.length === 1 ? asBuffer(firstChunk) : Buffer.concat(chunks, length)
+    this.bytes = firstChunk && chunks.length === 1 ? asBuffer(firstChunk) : Buffer.concat(chunks, bufferedLength)
     this.view = viewOf(this.bytes)
-    return length >= count
+    return bufferedLength >= byteCount
   }
 
-  take(count: number): void {
-    this.offset += count
+  take(byteCount: number): void {
+    this.offset += byteCount
   }
 
   checksum(): number {
@@ -80,8 +80,8 @@ export class BufferedStreamReader {
     const leftover = this.#remainder
     this.#remainder = undefined
     if (leftover) return leftover
-    const nextPiece = await this.#pieces.next()
-    return nextPiece.done ? undefined : nextPiece.value
+    const readResult = await this.#pieces.next()
+    return readResult.done ? undefined : readResult.value
   }
 
   #sumTaken(): void {

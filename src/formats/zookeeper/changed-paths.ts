@@ -35,10 +35,10 @@ export function recordChangedPaths(
     }
     case 'closeSession':
       changedPaths.ended.add(transaction.session)
-      for (const path of change.paths ?? []) recordPathAndParent(changedPaths, path)
+      for (const ephemeralPath of change.paths ?? []) recordPathAndParent(changedPaths, ephemeralPath)
       return
     case 'multi':
-      for (const part of change.changes) recordChangedPaths(changedPaths, transaction, part)
+      for (const subChange of change.changes) recordChangedPaths(changedPaths, transaction, subChange)
       return
     case 'createSession':
     case 'check':

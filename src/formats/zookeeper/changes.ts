@@ -37,31 +37,31 @@ export type ChangeLogEntry =
  * Yields every change, leaving out failed requests. ZooKeeper 3.4 does not log which ephemerals were deleted with a
  * session, so they are tracked from their creation, or from the oldest intact snapshot.
  */
-export async function* readLoggedChanges(files: ZookeeperDataFiles, upTo?: bigint): AsyncGenerator<ChangeLogEntry> {
+export async function* readLoggedChanges(files: ZookeeperDataFiles, upToZxid?: bigint): AsyncGenerator<ChangeLogEntry> {
   const { snapshots, logs } = parseDataFileNames(files.names)
-  const ownedPaths = new OwnedPaths()
-  await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, ownedPaths)
+  const ephemeralOwners = new OwnedPaths()
+  await ownersBefore(logs[0]?.zxid ?? 0n, snapshots, files, ephemeralOwners)
   let lastZxid: bigint | undefined
-  let end: { readonly file: string; readonly end: LogEnd } | undefined
+  let logEnd: { readonly file: string; readonly end: LogEnd } | undefined
   for (const log of logs) {
-    for await (const part of decodeTransactionLog(files.open(log.file))) {
-      if (part.kind === 'end') {
-        end = { file: log.file, end: part.end }
+    for await (const logPart of decodeTransactionLog(files.open(log.file))) {
+      if (logPart.kind === 'end') {
+        logEnd = { file: log.file, end: logPart.end }
         // A copy may normally end with half a record, so report only real damage.
-        if (part.end.kind === 'damaged') yield problem(log.file, part.end)
+        if (logPart.end.kind === 'damaged') yield problem(log.file, logPart.end)
         continue
       }
-      for (const { offset, transaction } of part.records) {
+      for (const { offset, transaction } of logPart.records) {
         const { zxid } = transaction
         if (lastZxid !== undefined && zxid <= lastZxid) continue
-        if (upTo !== undefined && zxid > upTo) return
+        if (upToZxid !== undefined && zxid > upToZxid) return
         if (lastZxid !== undefined && !isNextZxid(lastZxid, zxid)) {
-          if (end?.end.kind === 'torn' || end?.end.kind === 'hole') yield problem(end.file, end.end)
+          if (logEnd?.end.kind === 'torn' || logEnd?.end.kind === 'hole') yield problem(logEnd.file, logEnd.end)
           yield problem(log.file, { offset, expected: `transaction ${formatHex(lastZxid + 1n)}`, saw: formatHex(zxid) })
         }
         lastZxid = zxid
-        end = undefined
-        for (const change of effects(transaction, transaction.change, ownedPaths)) yield { kind: 'change', change }
+        logEnd = undefined
+        for (const change of effects(transaction, transaction.change, ephemeralOwners)) yield { kind: 'change', change }
       }
     }
   }
@@ -102,8 +102,8 @@ function* effects(transaction: Transaction, change: TxnBody, ownedPaths: OwnedPa
       yield { ...baseFields, op: 'createSession', path: undefined }
       return
     case 'closeSession': {
-      const paths = new Set([...(change.paths ?? []).map(path => path.latin1()), ...ownedPaths.of(session)])
-      for (const path of paths) {
+      const ephemeralPaths = new Set([...(change.paths ?? []).map(path => path.latin1()), ...ownedPaths.of(session)])
+      for (const path of ephemeralPaths) {
         ownedPaths.remove(path)
         yield { ...baseFields, op: 'delete', path, ephemeral: true, sessionEnded: true }
       }
@@ -111,8 +111,8 @@ function* effects(transaction: Transaction, change: TxnBody, ownedPaths: OwnedPa
       return
     }
     case 'multi':
-      if (change.changes.some(part => part.kind === 'error')) return // If one part failed, the whole multi had no effect.
-      for (const part of change.changes) yield* effects(transaction, part, ownedPaths)
+      if (change.changes.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
+      for (const subChange of change.changes) yield* effects(transaction, subChange, ownedPaths)
       return
     case 'check':
     case 'error':
@@ -128,14 +128,14 @@ async function ownersBefore(
   firstZxid: bigint,
   snapshots: readonly SnapshotFileInfo[],
   files: ZookeeperDataFiles,
-  ownedPaths: OwnedPaths,
+  ephemeralOwners: OwnedPaths,
 ): Promise<void> {
   for (const { file, compression } of snapshots) {
     const ephemerals: [path: string, session: bigint][] = []
     try {
-      for await (const part of decodeSnapshot(decompressSnapshot(files.open(file), compression))) {
-        if (part.kind !== 'znodes') continue
-        for (const znode of part.znodes) {
+      for await (const snapshotPart of decodeSnapshot(decompressSnapshot(files.open(file), compression))) {
+        if (snapshotPart.kind !== 'znodes') continue
+        for (const znode of snapshotPart.znodes) {
           if (!znode.isOwned) continue
           const { czxid, ephemeralOwner } = znode.stat
           if (czxid < firstZxid) ephemerals.push([znode.key, ephemeralOwner])
@@ -145,7 +145,7 @@ async function ownersBefore(
       if (!(error instanceof DamagedFileError)) throw error
       continue
     }
-    for (const [path, session] of ephemerals) ownedPaths.add(path, session)
+    for (const [path, ownerSession] of ephemerals) ephemeralOwners.add(path, ownerSession)
     return
   }
 }
@@ -156,8 +156,8 @@ class OwnedPaths {
 
   add(path: string, session: bigint): void {
     this.#sessions.set(path, session)
-    const paths = this.#paths.get(session) ?? new Set()
-    this.#paths.set(session, paths.add(path))
+    const sessionPaths = this.#paths.get(session) ?? new Set()
+    this.#paths.set(session, sessionPaths.add(path))
   }
 
   of(session: bigint): ReadonlySet<string> {
@@ -168,8 +168,8 @@ class OwnedPaths {
     const session = this.#sessions.get(path)
     if (session === undefined) return
     this.#sessions.delete(path)
-    const paths = this.#paths.get(session)
-    paths?.delete(path)
-    if (paths?.size === 0) this.#paths.delete(session)
+    const sessionPaths = this.#paths.get(session)
+    sessionPaths?.delete(path)
+    if (sessionPaths?.size === 0) this.#paths.delete(session)
   }
 }

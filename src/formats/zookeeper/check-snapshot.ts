@@ -20,18 +20,18 @@ export interface VerifiedSnapshot {
 }
 
 /** Verifies a snapshot and summarizes it. @throws DamagedFileError if anything is wrong */
-export async function checkSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<VerifiedSnapshot> {
-  const latestSeen = new MaxZxidTracker()
+export async function checkSnapshot(snapshotStream: AsyncIterable<Uint8Array>): Promise<VerifiedSnapshot> {
+  const zxidTracker = new MaxZxidTracker()
   let latestTime = 0
   const sizes = new LargestZnodeTracker()
-  for await (const part of decodeSnapshot(bytes)) {
-    if (part.kind === 'sealed') return { seal: part.seal, latestSeen: latestSeen.zxid, latestTime, sizes }
+  for await (const part of decodeSnapshot(snapshotStream)) {
+    if (part.kind === 'sealed') return { seal: part.seal, latestSeen: zxidTracker.zxid, latestTime, sizes }
     if (part.kind !== 'znodes') continue
     for (const znode of part.znodes) {
       const { mtime } = znode
       if (mtime > latestTime) latestTime = mtime
       sizes.add(znode)
-      latestSeen.see(znode)
+      zxidTracker.see(znode)
     }
   }
   throw new DamagedFileError(0, 'a seal at the end of the snapshot', 'none')
@@ -39,13 +39,13 @@ export async function checkSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<V
 
 /** Decompresses a snapshot file. Throws `DamagedFileError` if it can't be decompressed. */
 export async function* decompressSnapshot(
-  bytes: AsyncIterable<Uint8Array>,
+  fileStream: AsyncIterable<Uint8Array>,
   compression: Compression,
 ): AsyncGenerator<Uint8Array> {
-  if (compression === 'none') return yield* bytes
-  if (compression === 'snappy') return yield* decompressSnappyStream(bytes)
+  if (compression === 'none') return yield* fileStream
+  if (compression === 'snappy') return yield* decompressSnappyStream(fileStream)
   const gunzip = createGunzip({ chunkSize: DECOMPRESS_CHUNK_BYTES })
-  const feedDone = feed(bytes, gunzip)
+  const feedDone = feed(fileStream, gunzip)
   feedDone.catch(() => {}) // Avoids an unhandled rejection: the promise is awaited below.
   try {
     yield* gunzip
@@ -64,10 +64,10 @@ export async function* decompressSnapshot(
  * Feeds the decompressor. An error from the source reaches the reader of `gunzip` or, if that reader has stopped, the
  * caller.
  */
-async function feed(bytes: AsyncIterable<Uint8Array>, gunzip: ReturnType<typeof createGunzip>): Promise<void> {
+async function feed(gzipChunks: AsyncIterable<Uint8Array>, gunzip: ReturnType<typeof createGunzip>): Promise<void> {
   try {
-    for await (const piece of bytes) {
-      if (!(await writeAndWait(gunzip, piece))) return
+    for await (const chunk of gzipChunks) {
+      if (!(await writeAndWait(gunzip, chunk))) return
     }
     gunzip.end()
   } catch (error) {

@@ -20,11 +20,11 @@ export function parseDataFileNames(files: readonly string[]): { snapshots: Snaps
   const snapshots: SnapshotFileInfo[] = []
   const logs: LogFileInfo[] = []
   for (const file of files) {
-    const name = file.slice(file.lastIndexOf('/') + 1)
-    const [, kind, digits = '', suffix] = /^(snapshot|log)\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/.exec(name) ?? []
-    const zxid = BigInt(`0x${digits || '0'}`)
-    if (kind === 'log' && suffix === undefined) logs.push({ file, zxid })
-    if (kind === 'snapshot') {
+    const baseName = file.slice(file.lastIndexOf('/') + 1)
+    const [, fileKind, zxidHex = '', suffix] = /^(snapshot|log)\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/.exec(baseName) ?? []
+    const zxid = BigInt(`0x${zxidHex || '0'}`)
+    if (fileKind === 'log' && suffix === undefined) logs.push({ file, zxid })
+    if (fileKind === 'snapshot') {
       snapshots.push({ file, zxid, compression: suffix === '.gz' ? 'gzip' : suffix === '.snappy' ? 'snappy' : 'none' })
     }
   }
@@ -33,9 +33,9 @@ export function parseDataFileNames(files: readonly string[]): { snapshots: Snaps
   return { snapshots: snapshots.sort(compareByZxid), logs: logs.sort(compareByZxid) }
 }
 
-/** Returns the log that holds the record after `base`, and all later ones. Logs do not start where snapshots do. */
-export function selectTransactionLogsAfterZxid(logs: readonly LogFileInfo[], base: bigint): readonly LogFileInfo[] {
-  const firstIndex = logs.findLastIndex(log => log.zxid <= base + 1n)
+/** Returns the log that holds the record after `baseZxid`, and all later ones. Logs do not start where snapshots do. */
+export function selectTransactionLogsAfterZxid(logs: readonly LogFileInfo[], baseZxid: bigint): readonly LogFileInfo[] {
+  const firstIndex = logs.findLastIndex(log => log.zxid <= baseZxid + 1n)
   return logs.slice(Math.max(firstIndex, 0))
 }
 

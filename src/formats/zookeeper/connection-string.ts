@@ -25,25 +25,25 @@ export function parseConnectionString(text: string): ConnectionString | { readon
   const serverTexts = text
     .slice(0, slashIndex)
     .split(',')
-    .map(word => word.trim())
-    .filter(word => word !== '')
+    .map(serverText => serverText.trim())
+    .filter(serverText => serverText !== '')
   if (serverTexts.length === 0) return { problem: 'names no server: write HOST:PORT,HOST:PORT' }
   if (serverTexts.length > maxServers) return { problem: `names more than ${maxServers} servers` }
-  const servers = new Map<string, ZookeeperAddress>()
+  const serverByAddress = new Map<string, ZookeeperAddress>()
   for (const word of serverTexts) {
     const server = parseServer(word)
     if (!server) return { problem: `has ${JSON.stringify(word.slice(0, 80))}, which is not HOST:PORT or [IPV6]:PORT` }
-    servers.set(formatZookeeperAddress(server).toLowerCase(), server)
+    serverByAddress.set(formatZookeeperAddress(server).toLowerCase(), server)
   }
   const chroot = text.slice(slashIndex).trimEnd()
-  if (chroot === '' || chroot === '/') return { servers: [...servers.values()], chroot: '' }
+  if (chroot === '' || chroot === '/') return { servers: [...serverByAddress.values()], chroot: '' }
   const problem = findChrootProblem(chroot)
-  return problem === undefined ? { servers: [...servers.values()], chroot } : { problem }
+  return problem === undefined ? { servers: [...serverByAddress.values()], chroot } : { problem }
 }
 
-function parseServer(word: string): ZookeeperAddress | undefined {
-  const [, ipv6, name, digits = defaultPort] = serverPattern.exec(word) ?? []
-  const [host, port] = [ipv6 ?? name, Number(digits)]
+function parseServer(serverText: string): ZookeeperAddress | undefined {
+  const [, ipv6, hostName, rawPort = defaultPort] = serverPattern.exec(serverText) ?? []
+  const [host, port] = [ipv6 ?? hostName, Number(rawPort)]
   if (host === undefined || port < 1 || port > 65535 || (ipv6 !== undefined && !isIPv6(ipv6))) return undefined
   return { host, port }
 }
@@ -56,7 +56,7 @@ function findChrootProblem(chroot: string): string | undefined {
     chroot
       .split('/')
       .slice(1)
-      .every(name => !['', '.', '..'].includes(name))
+      .every(segment => !['', '.', '..'].includes(segment))
   if (!isValid) return `ends in ${JSON.stringify(chroot.slice(0, 80))}, which is not the path of a znode`
   return /^\/(zookeeper|dcosctl)(\/|$)/.test(chroot)
     ? `ends in ${chroot}, which holds no application's data`

@@ -6,9 +6,9 @@ import type { DamageNote } from './damage.ts'
 export interface ZookeeperDataFiles {
   readonly names: readonly string[]
   /** Streams a file. Each chunk is valid only until the next one is requested. */
-  open(name: string): AsyncIterable<Uint8Array>
+  open(fileName: string): AsyncIterable<Uint8Array>
   /** Returns the file's modification time in ms, or undefined if it is unknown. */
-  changedAt?(name: string): number | undefined
+  changedAt?(fileName: string): number | undefined
 }
 
 export interface VerifiedStateAtZxid {

@@ -51,14 +51,14 @@ export class DataTree {
   /** For each snapshot index, the znode's number of children. */
   readonly #children: Uint32Array
 
-  constructor(files: ZookeeperDataFiles, base: BaseSnapshot, rules: ReplayRulesVersion) {
-    this.tree = base.snapshot ? createEmptyTree() : createInitialZookeeperTree(rules)
+  constructor(files: ZookeeperDataFiles, baseSnapshot: BaseSnapshot, replayRules: ReplayRulesVersion) {
+    this.tree = baseSnapshot.snapshot ? createEmptyTree() : createInitialZookeeperTree(replayRules)
     this.#files = files
-    this.#base = base
-    this.rules = rules
-    this.#unchangedStats = new UnchangedZnodeStats(rules)
-    this.#isInTree = new Uint8Array(base.znodes)
-    this.#children = new Uint32Array(base.znodes)
+    this.#base = baseSnapshot
+    this.rules = replayRules
+    this.#unchangedStats = new UnchangedZnodeStats(replayRules)
+    this.#isInTree = new Uint8Array(baseSnapshot.znodes)
+    this.#children = new Uint32Array(baseSnapshot.znodes)
   }
 
   get totals(): ZnodeTotals {
@@ -76,9 +76,9 @@ export class DataTree {
     return this.#base.znodes
   }
 
-  /** Returns the paths at which to split the tree into ranges of about `limit` bytes. */
-  cuts(limit: number): string[] {
-    return this.#unchangedStats.cuts(limit)
+  /** Returns the paths at which to split the tree into ranges of about `rangeBytes` bytes. */
+  cuts(rangeBytes: number): string[] {
+    return this.#unchangedStats.cuts(rangeBytes)
   }
 
   /** Yields every znode. Most data buffers are temporary views, so copy what you keep. */
@@ -96,9 +96,9 @@ export class DataTree {
     for await (const batch of this.snapshot()) {
       const keyedZnodes: KeyedZnode[] = []
       for (const [index, znode] of batch.znodes.entries()) {
-        const position = batch.firstIndex + index
-        if (!this.isHeld(position)) {
-          keyedZnodes.push([znode.key, snapshotZnodeToZnode(znode, this.childrenAt(position), batch.acls)])
+        const snapshotIndex = batch.firstIndex + index
+        if (!this.isHeld(snapshotIndex)) {
+          keyedZnodes.push([znode.key, snapshotZnodeToZnode(znode, this.childrenAt(snapshotIndex), batch.acls)])
           continue
         }
         const handle = znodes.find(znode.bytes, znode.pathStart, znode.pathEnd)
@@ -112,13 +112,13 @@ export class DataTree {
   }
 
   /** True if the logs change this znode. It is then in `tree`, unless they deleted it. */
-  isHeld(position: number): boolean {
-    return this.#isInTree[position] === 1
+  isHeld(snapshotIndex: number): boolean {
+    return this.#isInTree[snapshotIndex] === 1
   }
 
   /** Returns the number of children of a znode that the logs don't change. */
-  childrenAt(position: number): number {
-    return this.#children[position] ?? 0
+  childrenAt(snapshotIndex: number): number {
+    return this.#children[snapshotIndex] ?? 0
   }
 
   /**
@@ -126,71 +126,71 @@ export class DataTree {
    * @throws DamagedFileError, including if no server can have had this state
    */
   async build(changedPaths: ChangedPaths, logs: readonly LogFileInfo[], lastZxid: bigint): Promise<void> {
-    let digest: Transaction['digest'] = null
-    await this.buildUnproven(changedPaths, apply =>
+    let lastDigest: Transaction['digest'] = null
+    await this.buildUnproven(changedPaths, applyToTree =>
       readTransactionLogsUntilGap({
         base: this.#base.zxid,
         logs,
         open: this.#files.open,
         upTo: lastZxid,
         onTransaction: transaction => {
-          apply(transaction)
-          digest = transaction.digest ?? digest
+          applyToTree(transaction)
+          lastDigest = transaction.digest ?? lastDigest
         },
       }),
     )
-    this.#refuseDoubtful(digest, lastZxid)
+    this.#refuseDoubtful(lastDigest, lastZxid)
   }
 
-  /** Applies the transactions of `replay` to the snapshot, without verifying the result. @throws DamagedFileError */
+  /** Applies the transactions of `replayLogs` to the snapshot, without verifying the result. @throws DamagedFileError */
   async buildUnproven(
     changedPaths: ChangedPaths,
-    replay: (apply: (transaction: Transaction) => void) => Promise<unknown>,
+    replayLogs: (applyToTree: (transaction: Transaction) => void) => Promise<unknown>,
   ): Promise<void> {
     await this.#load(changedPaths)
-    await replay(transaction => applyTransaction(this.tree, transaction, this.rules))
+    await replayLogs(transaction => applyTransaction(this.tree, transaction, this.rules))
     await this.#settleQuotas()
   }
 
   async #load(changedPaths: ChangedPaths): Promise<void> {
     if (changedPaths.ended.size > 0) await this.#touchEphemerals(changedPaths)
     const { znodes } = this.tree
-    const ancestors = new AncestorTracker()
+    const ancestorTracker = new AncestorTracker()
     /** The snapshot index of each held znode, by handle. */
-    const places: number[] = []
+    const indexByHandle: number[] = []
     for await (const { firstIndex, znodes: batch, acls } of this.snapshot(this.tree.sessions)) {
       for (const [index, znode] of batch.entries()) {
-        const position = firstIndex + index
+        const snapshotIndex = firstIndex + index
         const { bytes, pathStart, pathEnd } = znode
         if (changedPaths.paths.has(hashPath(bytes, pathStart, pathEnd)) || isQuotaPath(znode.path)) {
           const handle = znodes.addFound(znode, acls)
           if (znode.isOwned) indexEphemeralOwner(this.tree, handle)
-          places[handle] = position
-          this.#isInTree[position] = 1
+          indexByHandle[handle] = snapshotIndex
+          this.#isInTree[snapshotIndex] = 1
         } else this.#unchangedStats.add(znode, acls)
-        const parent = ancestors.depthFirst ? ancestors.parentOf(znode, position) : undefined
-        if (parent !== undefined) this.#children[parent] = this.childrenAt(parent) + 1
+        const parentIndex = ancestorTracker.depthFirst ? ancestorTracker.parentOf(znode, snapshotIndex) : undefined
+        if (parentIndex !== undefined) this.#children[parentIndex] = this.childrenAt(parentIndex) + 1
       }
     }
     changedPaths.paths.clear() // From here on, #held has this information.
-    if (!ancestors.depthFirst) await this.#countByName()
-    for (const handle of znodes.handles()) znodes.addChildren(handle, this.childrenAt(places[handle] ?? 0))
+    if (!ancestorTracker.depthFirst) await this.#countByName()
+    for (const handle of znodes.handles()) znodes.addChildren(handle, this.childrenAt(indexByHandle[handle] ?? 0))
   }
 
   /** Recomputes quota usage, which servers update without transactions. */
   async #settleQuotas(): Promise<void> {
-    const usages = findPathsWithQuota(this.tree).map(path => new QuotaUsage(path))
-    if (usages.length === 0) return
-    for (const usage of usages) usage.addAll(this.tree)
+    const quotaUsages = findPathsWithQuota(this.tree).map(quotaPath => new QuotaUsage(quotaPath))
+    if (quotaUsages.length === 0) return
+    for (const quotaUsage of quotaUsages) quotaUsage.addAll(this.tree)
     for await (const { firstIndex, znodes } of this.snapshot()) {
       for (const [index, { path, dataBytes }] of znodes.entries()) {
-        if (!this.isHeld(firstIndex + index)) for (const usage of usages) usage.add(path, dataBytes)
+        if (!this.isHeld(firstIndex + index)) for (const quotaUsage of quotaUsages) quotaUsage.add(path, dataBytes)
       }
     }
-    for (const usage of usages) usage.settle(this.tree)
+    for (const quotaUsage of quotaUsages) quotaUsage.settle(this.tree)
   }
 
-  #refuseDoubtful(digest: Transaction['digest'], zxid: bigint): void {
+  #refuseDoubtful(loggedDigest: Transaction['digest'], zxid: bigint): void {
     const { orphanedPath, znodes } = this.tree
     if (orphanedPath !== undefined)
       throw new DamagedFileError(
@@ -198,27 +198,27 @@ export class DataTree {
         `no children of ${orphanedPath}, which the logs delete`,
         'some that the logs do not know',
       )
-    if (digest && isSupportedDigestVersion(digest.version) && this.rules === '3.6')
-      assertTreeDigest(digest.tree, zxid, computeTreeDigest(this.tree), this.#unchangedStats.digest)
+    if (loggedDigest && isSupportedDigestVersion(loggedDigest.version) && this.rules === '3.6')
+      assertTreeDigest(loggedDigest.tree, zxid, computeTreeDigest(this.tree), this.#unchangedStats.digest)
     const unknown = this.#unchangedStats.withoutAcl ?? znodes.withoutAcl
     if (unknown !== undefined) throw new DamagedFileError(0, `an ACL for ${unknown}`, 'an id without entries')
   }
 
-  /** Reads all znodes in the snapshot's order, and its sessions into `sessions`. */
-  async *snapshot(sessions?: Map<bigint, number>): AsyncGenerator<ZnodeBatch> {
+  /** Reads all znodes in the snapshot's order, and its sessions into `timeoutBySession`. */
+  async *snapshot(timeoutBySession?: Map<bigint, number>): AsyncGenerator<ZnodeBatch> {
     const { snapshot, znodes } = this.#base
     if (!snapshot) return
     let acls: AclTable = new Map()
-    let nextPosition = 0
+    let nextIndex = 0
     for await (const part of decodeSnapshot(
       decompressSnapshot(this.#files.open(snapshot.file), snapshot.compression),
     )) {
-      if (part.kind === 'sessions') for (const { id, timeoutMs } of part.sessions) sessions?.set(id, timeoutMs)
+      if (part.kind === 'sessions') for (const { id, timeoutMs } of part.sessions) timeoutBySession?.set(id, timeoutMs)
       else if (part.kind === 'acls') acls = part.acls
       else if (part.kind === 'znodes') {
-        const firstIndex = nextPosition
-        nextPosition += part.znodes.length
-        if (nextPosition > znodes) throw new DamagedFileError(0, `${znodes} znodes, as when it was read before`, 'more')
+        const firstIndex = nextIndex
+        nextIndex += part.znodes.length
+        if (nextIndex > znodes) throw new DamagedFileError(0, `${znodes} znodes, as when it was read before`, 'more')
         yield { firstIndex, znodes: part.znodes, acls }
       }
     }
@@ -247,16 +247,16 @@ export class DataTree {
   /** Counts children by path name, for snapshots that are not in depth-first order. */
   async #countByName(): Promise<void> {
     this.#children.fill(0)
-    const counts = new Map<string, number>()
+    const childCounts = new Map<string, number>()
     for await (const { znodes } of this.snapshot()) {
       for (const { key } of znodes)
-        if (key !== '') counts.set(getParentKey(key), (counts.get(getParentKey(key)) ?? 0) + 1)
+        if (key !== '') childCounts.set(getParentKey(key), (childCounts.get(getParentKey(key)) ?? 0) + 1)
     }
     for await (const { firstIndex, znodes } of this.snapshot()) {
       for (const [index, { key }] of znodes.entries()) {
-        this.#children[firstIndex + index] = counts.get(key) ?? 0
-        counts.delete(key)
-        if (key !== '' && counts.has(getParentKey(key))) {
+        this.#children[firstIndex + index] = childCounts.get(key) ?? 0
+        childCounts.delete(key)
+        if (key !== '' && childCounts.has(getParentKey(key))) {
           throw new DamagedFileError(0, 'every znode behind its parent', `${key} without one`)
         }
       }

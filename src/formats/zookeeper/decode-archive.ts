@@ -52,33 +52,33 @@ export async function decodeZookeeperArchive(
 ): Promise<ZookeeperArchiveSummary> {
   const notes: DamageNote[] = []
   let snapshot: { file: string; zxid: bigint; znodes: number; sizes: LargestZnodeTracker; latest: bigint } | undefined
-  let chain: LogChainReader | undefined
+  let logReader: LogChainReader | undefined
   let digestTracker: DigestTracker | undefined
-  let youngTree: ZnodeTree | undefined
+  let treeFromLogs: ZnodeTree | undefined
   let znodesAtFuzzEnd: number | undefined
   for await (const entry of readTarEntries(archive)) {
     const file = entry.header.name
-    const bytes = drainedAtTheEnd(entry)
+    const entryChunks = drainedAtTheEnd(entry)
     const { snapshots, logs } = entry.header.type === 'file' ? parseDataFileNames([file]) : { snapshots: [], logs: [] }
-    const [named] = snapshots
-    const [log] = logs
-    if (named) {
+    const [snapshotFile] = snapshots
+    const [logFile] = logs
+    if (snapshotFile) {
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
-      snapshot = { file, zxid: named.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
+      snapshot = { file, zxid: snapshotFile.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
-        const checkResult = await checkSnapshot(decompressSnapshot(bytes, named.compression))
+        const checkResult = await checkSnapshot(decompressSnapshot(entryChunks, snapshotFile.compression))
         const { seal, latestSeen, sizes } = checkResult
         const digestZxid = seal.digestZxid ?? 0n
         snapshot = { ...snapshot, znodes: seal.znodes, sizes, latest: maxZxid(digestZxid, latestSeen) }
         const settledAfter = estimateSnapshotEndTime(entry.header.mtime?.getTime(), checkResult)
-        const tree = named.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
-        youngTree = tree
+        const tree = snapshotFile.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
+        treeFromLogs = tree
         const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, tree: seal.treeDigest }
         digestTracker = new DigestTracker(
-          snapshotDigest ?? (latestSeen === 0n ? getEmptyTreeDigest(named.zxid) : undefined),
+          snapshotDigest ?? (latestSeen === 0n ? getEmptyTreeDigest(snapshotFile.zxid) : undefined),
         )
-        chain = new LogChainReader({
-          base: named.zxid,
+        logReader = new LogChainReader({
+          base: snapshotFile.zxid,
           settledAfter,
           onRecord: transaction => digestTracker?.see(transaction),
           onTransaction(transaction) {
@@ -91,17 +91,17 @@ export async function decodeZookeeperArchive(
         if (!(error instanceof DamagedFileError)) throw error
         notes.push(error.in(file))
       }
-    } else if (log) {
+    } else if (logFile) {
       if (!snapshot)
         throw new Error(`${file} comes before the snapshot: the archive is not one of dcosctl's hot copies`)
-      if (chain && !chain.hasGap) await chain.read(log, bytes)
+      if (logReader && !logReader.hasGap) await logReader.read(logFile, entryChunks)
     }
-    for await (const _ of bytes);
+    for await (const _ of entryChunks);
   }
   if (!snapshot) throw new Error('there is no snapshot in the archive')
   const { file, zxid, znodes, sizes, latest } = snapshot
   const end = fuzzEnd === 'at rest' ? latest : maxZxid(fuzzEnd, latest)
-  const chainResult = chain?.result()
+  const chainResult = logReader?.result()
   const lastZxid = chainResult?.lastZxid ?? zxid
   notes.push(...(chainResult?.notes ?? []))
   if (chainResult && lastZxid < end) {
@@ -118,7 +118,7 @@ export async function decodeZookeeperArchive(
   return {
     snapshotZxid: zxid,
     znodesInSnapshot: znodes,
-    znodesInLogs: youngTree?.znodes.size,
+    znodesInLogs: treeFromLogs?.znodes.size,
     znodesAtFuzzEnd,
     largest: sizes.largest,
     firstZxid: chainResult?.firstZxid,
@@ -135,17 +135,17 @@ export async function decodeZookeeperArchive(
  * Yields a tar entry's bytes, and reads the rest if the consumer stops early: tar-stream goes to the next entry only
  * when this one was read to its end.
  */
-async function* drainedAtTheEnd(entry: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
-  const pieces = entry[Symbol.asyncIterator]()
+async function* drainedAtTheEnd(tarEntry: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
+  const chunkIterator = tarEntry[Symbol.asyncIterator]()
   let isDone = false
   try {
     for (;;) {
-      const nextPiece = await pieces.next()
-      isDone = nextPiece.done === true
-      if (nextPiece.done) return
-      if (nextPiece.value instanceof Uint8Array) yield nextPiece.value
+      const readResult = await chunkIterator.next()
+      isDone = readResult.done === true
+      if (readResult.done) return
+      if (readResult.value instanceof Uint8Array) yield readResult.value
     }
   } finally {
-    while (!isDone) isDone = (await pieces.next()).done === true
+    while (!isDone) isDone = (await chunkIterator.next()).done === true
   }
 }

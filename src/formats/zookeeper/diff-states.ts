@@ -32,14 +32,14 @@ interface ZnodeSummaryFields {
 export async function* diffDataTrees(
   oldTree: DataTree,
   newTree: DataTree,
-  isWanted: (key: string) => boolean = () => true,
+  isWanted: (znodeKey: string) => boolean = () => true,
 ): AsyncGenerator<ZnodeDifference> {
   const { has, bytes } = await findZnodesWithDifferentHashes(oldTree, newTree, isWanted)
   // A small set of differences is loaded at once, and a large one in ranges.
   const maxHeldBytes = bytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes
   const oldZnodes = iterateZnodesByPath(oldTree, has, maxHeldBytes)
   const newZnodes = iterateZnodesByPath(newTree, has, maxHeldBytes)
-  const difference = (
+  const buildDifference = (
     path: string,
     oldZnode: Znode | undefined,
     newZnode: Znode | undefined,
@@ -58,14 +58,14 @@ export async function* diffDataTrees(
   let newEntry = await next(newZnodes)
   while (oldEntry ?? newEntry) {
     if (oldEntry && (!newEntry || oldEntry.path < newEntry.path)) {
-      yield difference(oldEntry.path, oldEntry.znode, undefined, 'deleted')
+      yield buildDifference(oldEntry.path, oldEntry.znode, undefined, 'deleted')
       oldEntry = await next(oldZnodes)
     } else if (newEntry && (!oldEntry || newEntry.path < oldEntry.path)) {
-      yield difference(newEntry.path, undefined, newEntry.znode, 'created')
+      yield buildDifference(newEntry.path, undefined, newEntry.znode, 'created')
       newEntry = await next(newZnodes)
     } else if (oldEntry && newEntry) {
-      const change = changeOf(oldEntry.znode, newEntry.znode)
-      if (change) yield difference(oldEntry.path, oldEntry.znode, newEntry.znode, change)
+      const changeKind = changeOf(oldEntry.znode, newEntry.znode)
+      if (changeKind) yield buildDifference(oldEntry.path, oldEntry.znode, newEntry.znode, changeKind)
       oldEntry = await next(oldZnodes)
       newEntry = await next(newZnodes)
     }
@@ -82,10 +82,10 @@ export const isSameZnodeData = (data: Buffer | null, otherData: Buffer | null): 
   data === null || otherData === null ? data === otherData : data.equals(otherData)
 
 function changeOf(oldZnode: Znode, newZnode: Znode): ZnodeDifference['change'] | undefined {
-  const data = !isSameZnodeData(oldZnode.data, newZnode.data)
-  const acl = !isIdenticalAcl(oldZnode.acl ?? [], newZnode.acl ?? [])
-  if (data) return acl ? 'data and acl' : 'data'
-  if (acl) return 'acl'
+  const isDataChanged = !isSameZnodeData(oldZnode.data, newZnode.data)
+  const isAclChanged = !isIdenticalAcl(oldZnode.acl ?? [], newZnode.acl ?? [])
+  if (isDataChanged) return isAclChanged ? 'data and acl' : 'data'
+  if (isAclChanged) return 'acl'
   return sameStat(oldZnode, newZnode) ? undefined : 'stat'
 }
 
@@ -105,9 +105,9 @@ export const znodeStatFields = [
 const sameStat = (oldZnode: Znode, newZnode: Znode): boolean =>
   znodeStatFields.every(field => oldZnode[field] === newZnode[field])
 
-const short = (znode: Znode | undefined, rules: ReplayRulesVersion): ZnodeSummaryFields | undefined =>
+const short = (znode: Znode | undefined, replayRules: ReplayRulesVersion): ZnodeSummaryFields | undefined =>
   znode && {
-    isEphemeral: getClientVisibleOwner(znode.ephemeralOwner, rules) !== 0n,
+    isEphemeral: getClientVisibleOwner(znode.ephemeralOwner, replayRules) !== 0n,
     bytes: znode.data?.length ?? null,
     version: znode.version,
     mzxid: znode.mzxid,

@@ -23,11 +23,11 @@ export const getDigestAfterTransaction = ({ zxid, digest }: Transaction): TreeDi
 export function matchesLeaderDigest(ownDigest: TreeDigestAtZxid, transaction: Transaction): boolean | undefined {
   const { zxid, change } = transaction
   const keepsTree = change.kind === 'createSession' || (change.kind === 'closeSession' && change.paths?.length === 0)
-  const leaders =
+  const leaderDigest =
     zxid === ownDigest.zxid || (keepsTree && isNextZxid(ownDigest.zxid, zxid))
       ? getDigestAfterTransaction(transaction)
       : undefined
-  return leaders && leaders.tree === ownDigest.tree
+  return leaderDigest && leaderDigest.tree === ownDigest.tree
 }
 
 /**

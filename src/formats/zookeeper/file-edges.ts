@@ -13,11 +13,11 @@ export const printDataFileHeadsAndTailsScript = readScript(import.meta, 'scripts
  * Returns a sign that the member's tree differs from its leader's, if there is one. That is no proof: compare the trees
  * to be sure.
  */
-export function findSignsOfDivergenceFromLeader(output: string): string | undefined {
+export function findSignsOfDivergenceFromLeader(scriptOutput: string): string | undefined {
   const edgesByFile = new Map(
-    output.split('\n').map(line => {
-      const [name = '', ...pieces] = line.split(' ')
-      return [name, pieces.map(piece => Buffer.from(piece, 'base64'))] as const
+    scriptOutput.split('\n').map(line => {
+      const [fileName = '', ...base64Edges] = line.split(' ')
+      return [fileName, base64Edges.map(base64Edge => Buffer.from(base64Edge, 'base64'))] as const
     }),
   )
   const { snapshots, logs } = parseDataFileNames([...edgesByFile.keys()])
@@ -27,18 +27,18 @@ export function findSignsOfDivergenceFromLeader(output: string): string | undefi
     snapshot.compression === 'none' ? parseSnapshotEnd(edgesByFile.get(snapshot.file)?.[0]) : undefined
   /** The last zxid reached so far. Undefined if the end of the previous log could not be read. */
   let reachedZxid: bigint | undefined = snapshot.zxid
-  let before: TreeDigestAtZxid | undefined
+  let lastDigest: TreeDigestAtZxid | undefined
   for (const { file, zxid } of logs) {
     const [head = [], tail = []] = (edgesByFile.get(file) ?? []).map(findRecords)
     if (reachedZxid !== undefined && zxid > reachedZxid && !isNextZxid(reachedZxid, zxid))
       return `its logs lack the transactions between ${formatHex(reachedZxid)} and ${formatHex(zxid)}`
     if (snapshotDigest && [...head, ...tail].some(record => matchesLeaderDigest(snapshotDigest, record) === false))
       return `its tree digest at ${formatHex(snapshotDigest.zxid)} is not the leader's`
-    if (before && before.zxid > snapshot.zxid && head[0] && matchesLeaderDigest(before, head[0]) === false)
+    if (lastDigest && lastDigest.zxid > snapshot.zxid && head[0] && matchesLeaderDigest(lastDigest, head[0]) === false)
       return `the tree digest in its logs changes without a write at ${formatHex(zxid)}`
     const lastRecord = tail.at(-1)
     reachedZxid = lastRecord && maxZxid(lastRecord.zxid, snapshot.zxid)
-    before = lastRecord && getDigestAfterTransaction(lastRecord)
+    lastDigest = lastRecord && getDigestAfterTransaction(lastRecord)
   }
   return undefined
 }
@@ -52,13 +52,13 @@ const DIGEST_SECTION_BYTES = 33
 /** The size of the section that follows the digest since 3.9: the last zxid, with its own checksum and end marker. */
 const ZXID_SECTION_BYTES = 21
 
-function parseSnapshotEnd(bytes: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | undefined {
-  for (const trailingBytes of [0, ZXID_SECTION_BYTES]) {
-    const offset = bytes.length - trailingBytes - DIGEST_SECTION_BYTES
-    if (offset < SEAL_END.length || !bytes.subarray(offset - SEAL_END.length, offset).equals(SEAL_END)) continue
-    const zxid = bytes.readBigUInt64BE(offset)
-    if (zxid > 0n && isSupportedDigestVersion(bytes.readInt32BE(offset + 8)))
-      return { zxid, tree: bytes.readBigUInt64BE(offset + 12) }
+function parseSnapshotEnd(snapshotTail: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | undefined {
+  for (const trailerLength of [0, ZXID_SECTION_BYTES]) {
+    const offset = snapshotTail.length - trailerLength - DIGEST_SECTION_BYTES
+    if (offset < SEAL_END.length || !snapshotTail.subarray(offset - SEAL_END.length, offset).equals(SEAL_END)) continue
+    const zxid = snapshotTail.readBigUInt64BE(offset)
+    if (zxid > 0n && isSupportedDigestVersion(snapshotTail.readInt32BE(offset + 8)))
+      return { zxid, tree: snapshotTail.readBigUInt64BE(offset + 12) }
   }
   return undefined
 }
@@ -72,13 +72,13 @@ const SMALLEST_BODY = 32
 function findRecords(bytes: Buffer): readonly Transaction[] {
   const records: Transaction[] = []
   for (let offset = 0; offset + FRAME_BYTES < bytes.length; offset++) {
-    const start = offset + FRAME_BYTES
-    const end = start + bytes.readUInt32BE(offset + 8)
-    if (end < start + SMALLEST_BODY || bytes[end] !== 0x42 || bytes.readUInt32BE(offset) !== 0) continue
-    if (bytes.readUInt32BE(offset + 4) !== adler32(bytes, start, end)) continue
+    const bodyStart = offset + FRAME_BYTES
+    const bodyEnd = bodyStart + bytes.readUInt32BE(offset + 8)
+    if (bodyEnd < bodyStart + SMALLEST_BODY || bytes[bodyEnd] !== 0x42 || bytes.readUInt32BE(offset) !== 0) continue
+    if (bytes.readUInt32BE(offset + 4) !== adler32(bytes, bodyStart, bodyEnd)) continue
     try {
-      records.push(decodeTransaction(bytes, start, end, 0))
-      offset = end
+      records.push(decodeTransaction(bytes, bodyStart, bodyEnd, 0))
+      offset = bodyEnd
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
     }

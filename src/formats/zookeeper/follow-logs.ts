@@ -39,12 +39,12 @@ export interface ReadLogsUntilGapOptions {
 
 /** Reads the logs that `selectTransactionLogsAfterZxid` returned, and stops at the first gap. */
 export async function readTransactionLogsUntilGap(options: ReadLogsUntilGapOptions): Promise<TransactionLogContinuity> {
-  const chain = new LogChainReader(options)
-  for (const log of options.logs) {
-    if (chain.hasGap || chain.isFinished) break
-    await chain.read(log, options.open(log.file))
+  const logReader = new LogChainReader(options)
+  for (const logFile of options.logs) {
+    if (logReader.hasGap || logReader.isFinished) break
+    await logReader.read(logFile, options.open(logFile.file))
   }
-  return chain.result()
+  return logReader.result()
 }
 
 /** Checks that logs continue each other. Pass it one log at a time, in ascending order. */
@@ -75,37 +75,37 @@ export class LogChainReader {
     this.#onRecord = onRecord
   }
 
-  async read(log: LogFileInfo, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  async read(logFile: LogFileInfo, logChunks: AsyncIterable<Uint8Array>): Promise<void> {
     // The first log may begin before the base; every later one must continue the one before.
-    const startsInBase = this.#seenZxid === undefined && log.zxid <= this.#base
+    const startsInBase = this.#seenZxid === undefined && logFile.zxid <= this.#base
     const reachedZxid = this.#seenZxid ?? this.#base
-    if (!startsInBase && !isNextZxid(reachedZxid, log.zxid) && !this.#recent.has(log.zxid)) {
+    if (!startsInBase && !isNextZxid(reachedZxid, logFile.zxid) && !this.#recent.has(logFile.zxid)) {
       this.#break(
-        log.file,
+        logFile.file,
         0,
         `transaction ${formatHex(reachedZxid + 1n)}, or the first of a later epoch`,
-        formatHex(log.zxid),
+        formatHex(logFile.zxid),
       )
       return
     }
-    let firstOfFile = true
-    for await (const part of decodeTransactionLog(bytes)) {
-      if (part.kind === 'end') {
-        this.#noteEnd(log.file, part.end)
+    let isFirstOfFile = true
+    for await (const logPart of decodeTransactionLog(logChunks)) {
+      if (logPart.kind === 'end') {
+        this.#noteEnd(logFile.file, logPart.end)
         return
       }
-      for (const record of part.records) {
-        this.#take(log, record, firstOfFile)
+      for (const record of logPart.records) {
+        this.#take(logFile, record, isFirstOfFile)
         if (this.hasGap || this.isFinished) return
-        firstOfFile = false
+        isFirstOfFile = false
       }
     }
   }
 
   result(): TransactionLogContinuity {
     const reachesBase = this.#seenZxid !== undefined && this.#seenZxid >= this.#base
-    const nothingEver = this.#base === 0n && this.#end === undefined
-    const isClean = nothingEver || (this.#end === 'padding' && reachesBase)
+    const isNeverWritten = this.#base === 0n && this.#end === undefined
+    const isClean = isNeverWritten || (this.#end === 'padding' && reachesBase)
     return {
       lastZxid: this.#lastZxid,
       firstZxid: this.#firstZxid,
@@ -117,17 +117,17 @@ export class LogChainReader {
     }
   }
 
-  #take(log: LogFileInfo, { offset, transaction }: LogRecord, firstOfFile: boolean): void {
+  #take(logFile: LogFileInfo, { offset, transaction }: LogRecord, isFirstOfFile: boolean): void {
     const { zxid } = transaction
-    const reachedZxid = firstOfFile ? undefined : this.#seenZxid
-    if (firstOfFile && zxid !== log.zxid) {
-      this.#break(log.file, offset, `${formatHex(log.zxid)}, as its name says`, formatHex(zxid))
+    const reachedZxid = isFirstOfFile ? undefined : this.#seenZxid
+    if (isFirstOfFile && zxid !== logFile.zxid) {
+      this.#break(logFile.file, offset, `${formatHex(logFile.zxid)}, as its name says`, formatHex(zxid))
       return
     }
     const isOld = this.#seenZxid !== undefined && zxid <= this.#seenZxid
     if (isOld && this.#recent.holds(transaction)) return // This duplicate was already applied when it first appeared.
     if ((reachedZxid !== undefined || isOld) && !isNextZxid(this.#seenZxid ?? zxid, zxid)) {
-      this.#break(log.file, offset, `transaction ${formatHex((this.#seenZxid ?? 0n) + 1n)}`, formatHex(zxid))
+      this.#break(logFile.file, offset, `transaction ${formatHex((this.#seenZxid ?? 0n) + 1n)}`, formatHex(zxid))
       return
     }
     if (this.#upTo !== undefined && zxid > this.#upTo) {
@@ -146,11 +146,11 @@ export class LogChainReader {
     this.#onTransaction?.(transaction)
   }
 
-  #noteEnd(file: string, end: LogEnd): void {
-    this.#end = end.kind
-    if (end.kind === 'padding' || end.kind === 'bare-end') return
-    this.#notes.push({ file, offset: end.offset, expected: end.expected, saw: end.saw })
-    if (end.kind === 'damaged') this.hasGap = true
+  #noteEnd(file: string, logEnd: LogEnd): void {
+    this.#end = logEnd.kind
+    if (logEnd.kind === 'padding' || logEnd.kind === 'bare-end') return
+    this.#notes.push({ file, offset: logEnd.offset, expected: logEnd.expected, saw: logEnd.saw })
+    if (logEnd.kind === 'damaged') this.hasGap = true
   }
 
   #break(file: string, offset: number, expected: string, saw: string): void {

@@ -44,12 +44,12 @@ const MAX_CLOCK_SKEW_MS = 10_000
  * implausible.
  */
 export function estimateSnapshotEndTime(
-  changedAt: number | undefined,
+  fileMtimeMs: number | undefined,
   { latestSeen, latestTime }: Pick<VerifiedSnapshot, 'latestSeen' | 'latestTime'>,
 ): number | undefined {
   if (latestSeen === 0n) return 0 // The snapshot is the empty tree of a new server.
-  const isPlausible = changedAt !== undefined && latestTime > 0 && changedAt > latestTime - MAX_CLOCK_SKEW_MS
-  return isPlausible ? changedAt + MAX_CLOCK_SKEW_MS : undefined
+  const isPlausible = fileMtimeMs !== undefined && latestTime > 0 && fileMtimeMs > latestTime - MAX_CLOCK_SKEW_MS
+  return isPlausible ? fileMtimeMs + MAX_CLOCK_SKEW_MS : undefined
 }
 
 /** Builds the state from the newest snapshot that gives a verifiable one. Throws only if the files can't be read. */
@@ -64,50 +64,50 @@ export async function rebuildAndVerifyZookeeperTree(
     notes,
   })
   if (snapshots.length + logs.length === 0) return refused('there is no snapshot.<zxid> and no log.<zxid> in it', [])
-  const duplicates = sameName(snapshots) ?? sameName(logs)
-  if (duplicates) return refused(`${duplicates.join(' and ')} have the same zxid: give one server's folder`, [])
+  const sameZxidFiles = sameName(snapshots) ?? sameName(logs)
+  if (sameZxidFiles) return refused(`${sameZxidFiles.join(' and ')} have the same zxid: give one server's folder`, [])
 
   const notes: DamageNote[] = []
   let noteKeys = new Set<string>()
-  const note = (newNotes: readonly DamageNote[]) => {
+  const addNotes = (newNotes: readonly DamageNote[]) => {
     for (const newNote of newNotes) {
-      const key = `${newNote.file} ${newNote.offset} ${newNote.expected}`
-      if (!noteKeys.has(key)) notes.push(newNote)
-      noteKeys = noteKeys.add(key)
+      const noteKey = `${newNote.file} ${newNote.offset} ${newNote.expected}`
+      if (!noteKeys.has(noteKey)) notes.push(newNote)
+      noteKeys = noteKeys.add(noteKey)
     }
   }
-  for await (const base of iterateIntactSnapshotsNewestFirst(files, snapshots, logs, options, note)) {
+  for await (const baseSnapshot of iterateIntactSnapshotsNewestFirst(files, snapshots, logs, options, addNotes)) {
     const upTo = options.upTo
-    if (upTo !== undefined && base.zxid > upTo) continue
-    const neededLogs = selectTransactionLogsAfterZxid(logs, base.zxid)
+    if (upTo !== undefined && baseSnapshot.zxid > upTo) continue
+    const neededLogs = selectTransactionLogsAfterZxid(logs, baseSnapshot.zxid)
     const changedPaths = createChangedPaths()
     const chain = await readTransactionLogsUntilGap({
-      base: base.zxid,
+      base: baseSnapshot.zxid,
       logs: neededLogs,
       open: files.open,
       upTo,
-      settledAfter: base.settledAfter,
-      ...(base.snapshot ? { onTransaction: transaction => recordChangedPaths(changedPaths, transaction) } : {}),
+      settledAfter: baseSnapshot.settledAfter,
+      ...(baseSnapshot.snapshot ? { onTransaction: transaction => recordChangedPaths(changedPaths, transaction) } : {}),
     })
-    note(chain.notes)
-    const doubt = findReasonForDoubt(base, chain)
-    if (doubt) {
-      note([doubt])
+    addNotes(chain.notes)
+    const doubtNote = findReasonForDoubt(baseSnapshot, chain)
+    if (doubtNote) {
+      addNotes([doubtNote])
       continue
     }
-    const rules = options.rules ?? (base.since36 || chain.since35 ? '3.6' : '3.4')
-    const state = new DataTree(files, base, rules)
+    const replayRules = options.rules ?? (baseSnapshot.since36 || chain.since35 ? '3.6' : '3.4')
+    const state = new DataTree(files, baseSnapshot, replayRules)
     try {
       await state.build(changedPaths, neededLogs, chain.lastZxid)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
-      note([error.in(base.snapshot?.file ?? 'the logs')])
+      addNotes([error.in(baseSnapshot.snapshot?.file ?? 'the logs')])
       continue
     }
     const newerSnapshot = snapshots.findLast(snapshot => snapshot.zxid > chain.lastZxid)
     const lost = newerSnapshot !== undefined && upTo === undefined
     if (lost)
-      note([
+      addNotes([
         {
           file: newerSnapshot.file,
           offset: 0,
@@ -118,7 +118,7 @@ export async function rebuildAndVerifyZookeeperTree(
     return {
       claim: chain.end === 'broken' || lost || (upTo !== undefined && chain.lastZxid < upTo) ? 'up-to-damage' : 'exact',
       zxid: chain.lastZxid,
-      base: base.snapshot?.file,
+      base: baseSnapshot.snapshot?.file,
       transactions: chain.records,
       firstTransaction: chain.firstZxid,
       notes,
@@ -153,13 +153,13 @@ export async function checkSnapshotFile(
   }
 }
 
-/** Yields the snapshots to build on, newest first. Damaged ones are reported to `note` and skipped. */
+/** Yields the snapshots to build on, newest first. Damaged ones are reported to `addNotes` and skipped. */
 export async function* iterateIntactSnapshotsNewestFirst(
   files: ZookeeperDataFiles,
   snapshots: readonly SnapshotFileInfo[],
   logs: readonly LogFileInfo[],
   options: RebuildTreeOptions,
-  note: (notes: readonly DamageNote[]) => void,
+  addNotes: (notes: readonly DamageNote[]) => void,
 ): AsyncGenerator<BaseSnapshot, undefined> {
   let isNewest = true
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
@@ -168,7 +168,7 @@ export async function* iterateIntactSnapshotsNewestFirst(
       checkResult = await checkSnapshotFile(files, snapshot)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
-      note([error.in(snapshot.file)])
+      addNotes([error.in(snapshot.file)])
       continue
     }
     const { seal, recordedEnd, ...rest } = checkResult
@@ -195,20 +195,20 @@ export async function* iterateIntactSnapshotsNewestFirst(
 }
 
 /** Returns the reason why the tree might not be the state at the end of the logs, if there is one. */
-function findReasonForDoubt(base: BaseSnapshot, chain: TransactionLogContinuity): DamageNote | undefined {
-  const file = base.snapshot?.file ?? 'the logs'
-  const reached = `logs up to ${formatHex(chain.lastZxid)}`
-  if (!base.snapshot && chain.records === 0)
+function findReasonForDoubt(baseSnapshot: BaseSnapshot, logChain: TransactionLogContinuity): DamageNote | undefined {
+  const file = baseSnapshot.snapshot?.file ?? 'the logs'
+  const reached = `logs up to ${formatHex(logChain.lastZxid)}`
+  if (!baseSnapshot.snapshot && logChain.records === 0)
     return { file, offset: 0, expected: 'a snapshot, or the first transaction', saw: 'neither' }
-  const end = maxZxid(base.fuzzEnd ?? 0n, base.latestSeen)
-  if (chain.lastZxid < end)
+  const end = maxZxid(baseSnapshot.fuzzEnd ?? 0n, baseSnapshot.latestSeen)
+  if (logChain.lastZxid < end)
     return { file, offset: 0, expected: `logs up to ${formatHex(end)}, which is partly in this snapshot`, saw: reached }
-  if (base.fuzzEnd !== undefined || chain.end === 'clean' || chain.isSettled) return undefined
+  if (baseSnapshot.fuzzEnd !== undefined || logChain.end === 'clean' || logChain.isSettled) return undefined
   return {
     file,
     offset: 0,
     expected: 'to know which later transactions are partly in this snapshot (say --fuzz-end, if you know)',
-    saw: `no later snapshot before ${formatHex(chain.lastZxid)}, where the logs break off`,
+    saw: `no later snapshot before ${formatHex(logChain.lastZxid)}, where the logs break off`,
   }
 }
 
@@ -221,13 +221,13 @@ function sameName(files: readonly LogFileInfo[]): [string, string] | undefined {
 }
 
 function explainFailure(
-  notes: readonly DamageNote[],
+  damageNotes: readonly DamageNote[],
   snapshots: readonly SnapshotFileInfo[],
   logs: readonly LogFileInfo[],
 ): string {
-  const areForeign = (files: readonly LogFileInfo[], magic: string) =>
-    files.every(({ file }) => notes.some(note => note.file === file && note.expected.includes(magic)))
-  if (snapshots.length > 0 && areForeign(snapshots, 'ZKSN')) {
+  const allLackMagic = (files: readonly LogFileInfo[], magic: string) =>
+    files.every(({ file }) => damageNotes.some(note => note.file === file && note.expected.includes(magic)))
+  if (snapshots.length > 0 && allLackMagic(snapshots, 'ZKSN')) {
     return 'these files are not of ZooKeeper 3.x: no snapshot begins with ZKSN. ZooKeeper before 3.0 wrote such files; the UpgradeMain of ZooKeeper 3.4 converts them'
   }
   if (snapshots.length === 0)

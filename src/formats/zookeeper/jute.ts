@@ -15,12 +15,12 @@ export class JuteReader {
   pos: number
   readonly #origin: number
 
-  /** Reads `bytes[start, end)`; `origin` is the file's offset of `bytes[0]`. */
-  constructor(bytes: Buffer, start = 0, end = bytes.length, origin = 0) {
+  /** Reads `bytes[start, end)`; `fileOffset` is the file's offset of `bytes[0]`. */
+  constructor(bytes: Buffer, start = 0, end = bytes.length, fileOffset = 0) {
     this.bytes = bytes
     this.pos = start
     this.end = end
-    this.#origin = origin
+    this.#origin = fileOffset
   }
 
   get left(): number {
@@ -56,41 +56,41 @@ export class JuteReader {
 
   /** Reads a byte array as a view, not a copy. Null (length -1) and empty are different values. */
   buffer(): Buffer | null {
-    const start = this.#counted()
-    return start === -1 ? null : this.bytes.subarray(start, this.pos)
+    const contentStart = this.#counted()
+    return contentStart === -1 ? null : this.bytes.subarray(contentStart, this.pos)
   }
 
   string(): ByteString {
-    const start = this.#string()
-    return this.bytes.toString('latin1', start, this.pos)
+    const contentStart = this.#string()
+    return this.bytes.toString('latin1', contentStart, this.pos)
   }
 
   /** Like `buffer`, but returns a span, which is cheaper. */
   span(): ByteSpan | null {
-    const start = this.#counted()
-    return start === -1 ? null : new ByteSpan(this.bytes, start, this.pos)
+    const contentStart = this.#counted()
+    return contentStart === -1 ? null : new ByteSpan(this.bytes, contentStart, this.pos)
   }
 
   /** Like `string`, but returns a span, which is cheaper. */
   text(): ByteSpan {
-    const start = this.#string()
-    return new ByteSpan(this.bytes, start, this.pos)
+    const contentStart = this.#string()
+    return new ByteSpan(this.bytes, contentStart, this.pos)
   }
 
   /** Returns a reader for the content of the next buffer field. */
   within(): JuteReader {
-    const start = this.#counted()
-    return new JuteReader(this.bytes, start === -1 ? this.pos : start, this.pos, this.#origin)
+    const contentStart = this.#counted()
+    return new JuteReader(this.bytes, contentStart === -1 ? this.pos : contentStart, this.pos, this.#origin)
   }
 
   /** Reads a vector. Returns null if its count is -1. */
-  vector<T>(element: () => T): T[] | null {
-    const start = this.offset
+  vector<T>(readElement: () => T): T[] | null {
+    const vectorOffset = this.offset
     const count = this.int()
     if (count === -1) return null
-    if (count < 0 || count > this.left) throw new DamagedFileError(start, 'a count of elements', String(count))
+    if (count < 0 || count > this.left) throw new DamagedFileError(vectorOffset, 'a count of elements', String(count))
     const elements: T[] = []
-    while (elements.length < count) elements.push(element())
+    while (elements.length < count) elements.push(readElement())
     return elements
   }
 
@@ -108,28 +108,28 @@ export class JuteReader {
 
   /** Skips a length-prefixed field, and returns the offset of its bytes, or -1 for null. */
   #counted(): number {
-    const start = this.offset
-    const length = this.int()
-    if (length === -1) return -1
-    if (length < 0 || length > this.left) {
-      throw new DamagedFileError(start, `a length of at most ${this.left}`, String(length))
+    const fieldOffset = this.offset
+    const contentLength = this.int()
+    if (contentLength === -1) return -1
+    if (contentLength < 0 || contentLength > this.left) {
+      throw new DamagedFileError(fieldOffset, `a length of at most ${this.left}`, String(contentLength))
     }
-    return this.#pass(length, 'bytes')
+    return this.#pass(contentLength, 'bytes')
   }
 
   #string(): number {
-    const offset = this.offset
-    const start = this.#counted()
-    if (start === -1) throw new DamagedFileError(offset, 'a string', 'null')
-    return start
+    const fieldOffset = this.offset
+    const contentStart = this.#counted()
+    if (contentStart === -1) throw new DamagedFileError(fieldOffset, 'a string', 'null')
+    return contentStart
   }
 
-  #pass(count: number, label: string): number {
-    const start = this.pos
-    if (count > this.end - start)
-      throw new DamagedFileError(this.offset, `${label} of ${count} bytes`, `only ${this.left} more`)
-    this.pos = start + count
-    return start
+  #pass(byteCount: number, typeName: string): number {
+    const fieldStart = this.pos
+    if (byteCount > this.end - fieldStart)
+      throw new DamagedFileError(this.offset, `${typeName} of ${byteCount} bytes`, `only ${this.left} more`)
+    this.pos = fieldStart + byteCount
+    return fieldStart
   }
 }
 

@@ -4,10 +4,10 @@ import { decodeTransactionLog } from './transaction-log.ts'
 /**
  * Returns the zxid of the log's last record, or undefined if it has none. Like ZooKeeper, it stops at a damaged record.
  */
-export async function findLastZxidInLog(bytes: AsyncIterable<Uint8Array>): Promise<bigint | undefined> {
+export async function findLastZxidInLog(logChunks: AsyncIterable<Uint8Array>): Promise<bigint | undefined> {
   let lastZxid: bigint | undefined
-  for await (const part of decodeTransactionLog(bytes)) {
-    if (part.kind === 'records') lastZxid = part.records.at(-1)?.transaction.zxid ?? lastZxid
+  for await (const logPart of decodeTransactionLog(logChunks)) {
+    if (logPart.kind === 'records') lastZxid = logPart.records.at(-1)?.transaction.zxid ?? lastZxid
   }
   return lastZxid
 }

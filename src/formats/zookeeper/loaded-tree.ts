@@ -18,22 +18,22 @@ export type LoadTreeResult = { readonly state: DataTree } | { readonly why: stri
 /** Builds the tree up to `zxid`, which the server must have applied before its files were copied. */
 export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint): Promise<LoadTreeResult> {
   const { snapshots, logs } = parseDataFileNames(files.names)
-  const { value: base } = await iterateIntactSnapshotsNewestFirst(files, snapshots, logs, {}, () => {}).next()
-  if (!base) return { why: 'its snapshot is damaged', isRace: false }
-  if (maxZxid(base.zxid, maxZxid(base.latestSeen, base.fuzzEnd ?? 0n)) > zxid)
+  const { value: baseSnapshot } = await iterateIntactSnapshotsNewestFirst(files, snapshots, logs, {}, () => {}).next()
+  if (!baseSnapshot) return { why: 'its snapshot is damaged', isRace: false }
+  if (maxZxid(baseSnapshot.zxid, maxZxid(baseSnapshot.latestSeen, baseSnapshot.fuzzEnd ?? 0n)) > zxid)
     return { why: `its snapshot is newer than ${formatHex(zxid)}`, isRace: true }
-  const replay = (apply: (transaction: Transaction) => void) => replayLogs(files, base, zxid, apply)
+  const replayToTarget = (apply: (transaction: Transaction) => void) => replayLogs(files, baseSnapshot, zxid, apply)
   const changedPaths = createChangedPaths()
-  let since35 = base.since36
-  const last = await replay(transaction => {
+  let isSince35 = baseSnapshot.since36
+  const last = await replayToTarget(transaction => {
     recordChangedPaths(changedPaths, transaction)
-    since35 ||= transaction.since35
+    isSince35 ||= transaction.since35
   })
   // If a new leader has written nothing yet, its zxid is in no log.
   if (last !== zxid && (zxid & 0xffff_ffffn) !== 0n) return { why: `its logs end at ${formatHex(last)}`, isRace: true }
-  const state = new DataTree(files, base, since35 ? '3.6' : '3.4')
+  const state = new DataTree(files, baseSnapshot, isSince35 ? '3.6' : '3.4')
   try {
-    await state.buildUnproven(changedPaths, replay)
+    await state.buildUnproven(changedPaths, replayToTarget)
     return { state }
   } catch (error) {
     if (error instanceof DamagedFileError) return { why: error.message, isRace: false }
@@ -44,17 +44,17 @@ export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint
 /** Returns the last zxid that was applied. */
 async function replayLogs(
   files: ZookeeperDataFiles,
-  base: BaseSnapshot,
-  upTo: bigint,
-  apply: (transaction: Transaction) => void,
+  baseSnapshot: BaseSnapshot,
+  upToZxid: bigint,
+  onTransaction: (transaction: Transaction) => void,
 ): Promise<bigint> {
-  let lastZxid = base.zxid
-  for (const { file } of selectTransactionLogsAfterZxid(parseDataFileNames(files.names).logs, base.zxid)) {
-    for await (const part of decodeTransactionLog(files.open(file))) {
-      for (const { transaction } of part.kind === 'records' ? part.records : []) {
-        if (transaction.zxid > upTo) return lastZxid
+  let lastZxid = baseSnapshot.zxid
+  for (const { file } of selectTransactionLogsAfterZxid(parseDataFileNames(files.names).logs, baseSnapshot.zxid)) {
+    for await (const logPart of decodeTransactionLog(files.open(file))) {
+      for (const { transaction } of logPart.kind === 'records' ? logPart.records : []) {
+        if (transaction.zxid > upToZxid) return lastZxid
         if (transaction.zxid <= lastZxid) continue
-        apply(transaction)
+        onTransaction(transaction)
         lastZxid = transaction.zxid
       }
     }

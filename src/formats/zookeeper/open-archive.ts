@@ -14,59 +14,59 @@ interface Seen {
  * @throws any error from reading
  */
 export async function openZookeeperArchive(openStream: () => AsyncIterable<unknown>): Promise<ZookeeperDataFiles> {
-  const files = new Map<string, Seen>()
-  for await (const entry of readTarEntries(openStream())) {
-    const { name, type, mtime } = entry.header
-    if (type !== 'file' || files.has(name)) {
-      entry.resume()
+  const fileInfoByName = new Map<string, Seen>()
+  for await (const tarEntry of readTarEntries(openStream())) {
+    const { name, type, mtime } = tarEntry.header
+    if (type !== 'file' || fileInfoByName.has(name)) {
+      tarEntry.resume()
       continue
     }
-    const hash = createHash('sha256')
-    for await (const piece of entry) if (piece instanceof Uint8Array) hash.update(piece)
-    files.set(name, { changedAt: mtime?.getTime(), sha256: hash.digest('hex') })
+    const fileHash = createHash('sha256')
+    for await (const chunk of tarEntry) if (chunk instanceof Uint8Array) fileHash.update(chunk)
+    fileInfoByName.set(name, { changedAt: mtime?.getTime(), sha256: fileHash.digest('hex') })
   }
   return {
-    names: [...files.keys()],
-    open: name => verifyUnchanged(streamFileFromTar(openStream(), name), name, files.get(name)?.sha256),
-    changedAt: name => files.get(name)?.changedAt,
+    names: [...fileInfoByName.keys()],
+    open: name => verifyUnchanged(streamFileFromTar(openStream(), name), name, fileInfoByName.get(name)?.sha256),
+    changedAt: fileName => fileInfoByName.get(fileName)?.changedAt,
   }
 }
 
 export async function* streamFileFromTar(tar: AsyncIterable<unknown>, name: string): AsyncGenerator<Uint8Array> {
-  for await (const entry of readTarEntries(tar)) {
-    if (entry.header.name === name) {
-      for await (const piece of entry) if (piece instanceof Uint8Array) yield piece
+  for await (const tarEntry of readTarEntries(tar)) {
+    if (tarEntry.header.name === name) {
+      for await (const chunk of tarEntry) if (chunk instanceof Uint8Array) yield chunk
       return
     }
-    entry.resume()
+    tarEntry.resume()
   }
   throw new Error(`${name} is no longer in the archive`)
 }
 
 /** Checks the file's hash. A reader that stops early waits until the rest has been checked too. */
 async function* verifyUnchanged(
-  bytes: AsyncGenerator<Uint8Array>,
-  name: string,
+  fileChunks: AsyncGenerator<Uint8Array>,
+  fileName: string,
   sha256: string | undefined,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256')
-  let isBroken = false
+  let hasReadFailed = false
   const readChunk = async () => {
-    const { done, value } = await bytes.next().catch((error: unknown) => {
-      isBroken = true
+    const { done, value } = await fileChunks.next().catch((error: unknown) => {
+      hasReadFailed = true
       throw error
     })
     if (done) return undefined
     hash.update(value)
     return value
   }
-  const seeTheRest = async () => {
+  const drainAndVerify = async () => {
     while (await readChunk());
-    if (hash.digest('hex') !== sha256) throw new Error(`${name} is no longer what it was when it was read before`)
+    if (hash.digest('hex') !== sha256) throw new Error(`${fileName} is no longer what it was when it was read before`)
   }
   try {
-    for (let piece = await readChunk(); piece; piece = await readChunk()) yield piece
+    for (let chunk = await readChunk(); chunk; chunk = await readChunk()) yield chunk
   } finally {
-    if (!isBroken) await seeTheRest()
+    if (!hasReadFailed) await drainAndVerify()
   }
 }

@@ -17,8 +17,8 @@ export async function openFolderOrArchive(path: string): Promise<ZookeeperDataFi
   if ((await stat(path)).isDirectory()) {
     const names = await filesUnder(path)
     const mtimeByName = new Map<string, number>()
-    for (const name of names) mtimeByName.set(name, (await stat(join(path, name))).mtimeMs)
-    return { names, open: name => readFileChunks(join(path, name)), changedAt: name => mtimeByName.get(name) }
+    for (const fileName of names) mtimeByName.set(fileName, (await stat(join(path, fileName))).mtimeMs)
+    return { names, open: fileName => readFileChunks(join(path, fileName)), changedAt: name => mtimeByName.get(name) }
   }
   return openTar(path)
 }
@@ -32,8 +32,8 @@ async function openTar(path: string): Promise<ZookeeperDataFiles> {
   }
   return {
     names: [...mtimeByName.keys()],
-    open: name => streamFileFromTar(plainTar(path), name),
-    changedAt: name => mtimeByName.get(name),
+    open: fileName => streamFileFromTar(plainTar(path), fileName),
+    changedAt: fileName => mtimeByName.get(fileName),
   }
 }
 

@@ -7,14 +7,14 @@ export function hashPath(bytes: Uint8Array, start: number, end: number): number 
   let hash = end - start
   let offset = start
   for (; offset + 4 <= end; offset += 4) hash = mixed(hash, readInt32BE(bytes, offset))
-  let tail = 0
-  for (; offset < end; offset++) tail = (tail << 8) | (bytes[offset] ?? 0)
-  return finished(mixed(hash, tail))
+  let tailWord = 0
+  for (; offset < end; offset++) tailWord = (tailWord << 8) | (bytes[offset] ?? 0)
+  return finished(mixed(hash, tailWord))
 }
 
 const mixed = (hash: number, word: number): number => {
-  const sum = Math.imul(hash ^ word, 0x9e3779b1)
-  return sum ^ (sum >>> 15)
+  const product = Math.imul(hash ^ word, 0x9e3779b1)
+  return product ^ (product >>> 15)
 }
 
 /** The last steps of murmur3: every bit of the path affects the lowest bits, which tables use. */

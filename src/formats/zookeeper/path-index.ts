@@ -29,39 +29,39 @@ export class PathIndex {
     return this.#slots[2 * slot] ?? 0
   }
 
-  /** Adds an entry. `number` must not be in the table yet. */
-  add(number: number, hash: number): void {
+  /** Adds an entry. `handle` must not be in the table yet. */
+  add(handle: number, hash: number): void {
     if (this.#size * 3 >= (this.#mask + 1) * 2) this.#grow()
-    this.#put(number, hash)
+    this.#put(handle, hash)
     this.#size++
   }
 
   /**
    * Removes an entry, which must be in the table. Later entries are shifted back, so that no search stops at the gap.
    */
-  remove(number: number, hash: number): void {
-    let gap = this.first(hash)
-    while (this.number(gap) !== number) gap = this.next(gap)
-    for (let slot = this.next(gap); this.number(slot) !== 0; slot = this.next(slot)) {
+  remove(handle: number, hash: number): void {
+    let gapSlot = this.first(hash)
+    while (this.number(gapSlot) !== handle) gapSlot = this.next(gapSlot)
+    for (let slot = this.next(gapSlot); this.number(slot) !== 0; slot = this.next(slot)) {
       // An entry may move into the gap unless its probe sequence starts after the gap.
       const probeDistance = (slot - this.first(this.hash(slot))) & this.#mask
-      if (probeDistance < ((slot - gap) & this.#mask)) continue
-      this.#set(gap, this.number(slot), this.hash(slot))
-      gap = slot
+      if (probeDistance < ((slot - gapSlot) & this.#mask)) continue
+      this.#set(gapSlot, this.number(slot), this.hash(slot))
+      gapSlot = slot
     }
-    this.#set(gap, 0, 0)
+    this.#set(gapSlot, 0, 0)
     this.#size--
   }
 
-  #put(number: number, hash: number): void {
+  #put(handle: number, hash: number): void {
     let slot = this.first(hash)
     while (this.number(slot) !== 0) slot = this.next(slot)
-    this.#set(slot, number, hash)
+    this.#set(slot, handle, hash)
   }
 
-  #set(slot: number, number: number, hash: number): void {
+  #set(slot: number, handle: number, hash: number): void {
     this.#slots[2 * slot] = hash
-    this.#slots[2 * slot + 1] = number
+    this.#slots[2 * slot + 1] = handle
   }
 
   #grow(): void {
@@ -69,8 +69,8 @@ export class PathIndex {
     this.#slots = new Uint32Array(2 * oldSlots.length)
     this.#mask = oldSlots.length - 1
     for (let index = 0; index < oldSlots.length; index += 2) {
-      const number = oldSlots[index + 1] ?? 0
-      if (number !== 0) this.#put(number, oldSlots[index] ?? 0)
+      const handle = oldSlots[index + 1] ?? 0
+      if (handle !== 0) this.#put(handle, oldSlots[index] ?? 0)
     }
   }
 }

@@ -20,37 +20,37 @@ export async function findZnodesWithDifferentHashes(
   newTree: DataTree,
   wanted: (key: string) => boolean,
 ): Promise<ZnodesWithDifferentHashes> {
-  const keys = new Set<string>()
+  const differingKeys = new Set<string>()
   let bytes = 0
   const suspect = (key: string, { data }: Znode) => {
-    keys.add(key)
+    differingKeys.add(key)
     bytes += key.length + (data?.length ?? 0)
   }
-  const fingerprint = fingerprints()
+  const hashZnode = fingerprints()
 
   const olds = new Counterparts(oldTree.totals.znodes)
-  for await (const [key, znode] of oldTree.znodes()) if (wanted(key)) olds.add(fingerprint(key, znode))
+  for await (const [key, znode] of oldTree.znodes()) if (wanted(key)) olds.add(hashZnode(key, znode))
   for await (const [key, znode] of newTree.znodes())
-    if (wanted(key) && !olds.match(fingerprint(key, znode))) suspect(key, znode)
+    if (wanted(key) && !olds.match(hashZnode(key, znode))) suspect(key, znode)
   if (olds.unmatchedCount > 0) {
     let number = 0 // A tree lists its znodes in the same order each time.
     for await (const [key, znode] of oldTree.znodes()) if (wanted(key) && !olds.isMatched(number++)) suspect(key, znode)
   }
-  return { has: key => keys.has(key), bytes }
+  return { has: key => differingKeys.has(key), bytes }
 }
 
 const noEntries: readonly Acl[] = []
 
 function fingerprints(): (key: string, znode: Znode) => Buffer {
-  const acls = new AclIdTable()
-  let memory = Buffer.allocUnsafeSlow(64 * 1024)
+  const aclIds = new AclIdTable()
+  let scratchBuffer = Buffer.allocUnsafeSlow(64 * 1024)
   return (key, znode) => {
-    const size = fixedBytes + key.length + (znode.data?.length ?? 0)
-    if (size > memory.length) memory = Buffer.allocUnsafeSlow(2 * size)
-    let offset = writeFixed(memory, znode, acls.idOfShared(znode.acl ?? noEntries), key.length)
-    offset += memory.write(key, offset, 'latin1')
-    if (znode.data) offset += znode.data.copy(memory, offset)
-    return hash('sha1', memory.subarray(0, offset), 'buffer')
+    const encodedSize = fixedBytes + key.length + (znode.data?.length ?? 0)
+    if (encodedSize > scratchBuffer.length) scratchBuffer = Buffer.allocUnsafeSlow(2 * encodedSize)
+    let offset = writeFixed(scratchBuffer, znode, aclIds.idOfShared(znode.acl ?? noEntries), key.length)
+    offset += scratchBuffer.write(key, offset, 'latin1')
+    if (znode.data) offset += znode.data.copy(scratchBuffer, offset)
+    return hash('sha1', scratchBuffer.subarray(0, offset), 'buffer')
   }
 }
 
@@ -60,11 +60,11 @@ const fixedBytes = 4 * 8 + 2 * 8 + 7 * 4
 function writeFixed(target: Buffer, znode: Znode, aclId: number, keyLength: number): number {
   const { version, cversion, aversion, children } = znode
   let offset = 0
-  for (const number of [znode.czxid, znode.mzxid, znode.pzxid, znode.ephemeralOwner])
-    offset = target.writeBigUInt64LE(number, offset)
-  for (const time of [znode.ctime, znode.mtime]) offset = target.writeDoubleLE(time, offset)
-  for (const number of [version, cversion, aversion, children, aclId, keyLength, znode.data?.length ?? -1])
-    offset = target.writeInt32LE(number, offset)
+  for (const longValue of [znode.czxid, znode.mzxid, znode.pzxid, znode.ephemeralOwner])
+    offset = target.writeBigUInt64LE(longValue, offset)
+  for (const timeMs of [znode.ctime, znode.mtime]) offset = target.writeDoubleLE(timeMs, offset)
+  for (const intValue of [version, cversion, aversion, children, aclId, keyLength, znode.data?.length ?? -1])
+    offset = target.writeInt32LE(intValue, offset)
   return offset
 }
 
@@ -78,10 +78,10 @@ class Counterparts {
   unmatchedCount = 0
 
   constructor(capacity: number) {
-    const slots = 2 ** Math.ceil(Math.log2(Math.max(2, capacity * 1.34)))
-    this.#mask = slots - 1
-    this.#slots = new BigUint64Array(2 * slots)
-    this.#numbers = new Uint32Array(slots)
+    const slotCount = 2 ** Math.ceil(Math.log2(Math.max(2, capacity * 1.34)))
+    this.#mask = slotCount - 1
+    this.#slots = new BigUint64Array(2 * slotCount)
+    this.#numbers = new Uint32Array(slotCount)
     this.#isMatched = new Uint8Array(capacity)
   }
 
@@ -102,9 +102,9 @@ class Counterparts {
     return true
   }
 
-  /** True if the digest that was added at index `number` has been matched. */
-  isMatched(number: number): boolean {
-    return this.#isMatched[number] === 1
+  /** True if the digest that was added at index `digestIndex` has been matched. */
+  isMatched(digestIndex: number): boolean {
+    return this.#isMatched[digestIndex] === 1
   }
 
   /** Returns the digest's slot, or the free slot where it belongs. */

@@ -16,14 +16,14 @@ const LINES_AT_ONCE = 128
 
 /** Yields batches of JSON lines, one line per znode, starting with `/`. */
 export async function* formatZnodeLineBatches(
-  state: DataTree,
+  dataTree: DataTree,
   isWanted?: (key: string) => boolean,
-  heldBytes?: number,
+  maxHeldBytes?: number,
 ): AsyncGenerator<readonly string[]> {
-  for await (const range of sortedRanges(state, isWanted, heldBytes)) {
+  for await (const rangeZnodes of sortedRanges(dataTree, isWanted, maxHeldBytes)) {
     let lines: string[] = []
-    for (const { path, znode } of range) {
-      lines.push(formatZnodeJsonLine(path, znode, state.rules))
+    for (const { path, znode } of rangeZnodes) {
+      lines.push(formatZnodeJsonLine(path, znode, dataTree.rules))
       if (lines.length < LINES_AT_ONCE) continue
       yield lines
       lines = []
@@ -34,58 +34,58 @@ export async function* formatZnodeLineBatches(
 
 /** Yields the znodes sorted by displayed path. Most data buffers are views, valid only until the next znode. */
 export async function* iterateZnodesByPath(...args: Parameters<typeof sortedRanges>): AsyncGenerator<ZnodeWithPath> {
-  for await (const range of sortedRanges(...args)) yield* range
+  for await (const rangeZnodes of sortedRanges(...args)) yield* rangeZnodes
 }
 
 /** Yields sorted ranges of znodes. Consume each range before requesting the next. */
 async function* sortedRanges(
-  state: DataTree,
+  dataTree: DataTree,
   isWanted: (key: string) => boolean = () => true,
-  heldBytes: number = HELD_BYTES + HELD_BYTES_PER_ZNODE * state.totals.znodes,
+  maxHeldBytes: number = HELD_BYTES + HELD_BYTES_PER_ZNODE * dataTree.totals.znodes,
 ): AsyncGenerator<Iterable<ZnodeWithPath>> {
   const rangeBuffer = new ZnodeRangeBuffer()
-  const cuts = state.cuts(heldBytes)
-  const rangeOf = (path: string) => cuts.findLastIndex(boundary => path >= boundary) + 1
+  const boundaryPaths = dataTree.cuts(maxHeldBytes)
+  const rangeOf = (path: string) => boundaryPaths.findLastIndex(boundary => path >= boundary) + 1
   /** The range of each znode, by snapshot index. It is filled while the first range is read. */
-  const ranges = new Uint16Array(state.places)
-  const changedByRange = changedIn(state, rangeOf, isWanted)
-  for (let range = 0; range <= cuts.length; range++) {
+  const rangeByZnode = new Uint16Array(dataTree.places)
+  const changedByRange = changedIn(dataTree, rangeOf, isWanted)
+  for (let range = 0; range <= boundaryPaths.length; range++) {
     rangeBuffer.clear()
-    for await (const { firstIndex, znodes, acls } of state.snapshot()) {
+    for await (const { firstIndex, znodes, acls } of dataTree.snapshot()) {
       for (const [index, znode] of znodes.entries()) {
         const position = firstIndex + index
-        if (state.isHeld(position)) continue
-        if (range === 0) ranges[position] = isWanted(znode.key) ? rangeOf(znodeKeyToPath(znode.key)) : NOT_WANTED
-        if (ranges[position] === range) rangeBuffer.keep(znode, state.childrenAt(position), acls)
+        if (dataTree.isHeld(position)) continue
+        if (range === 0) rangeByZnode[position] = isWanted(znode.key) ? rangeOf(znodeKeyToPath(znode.key)) : NOT_WANTED
+        if (rangeByZnode[position] === range) rangeBuffer.keep(znode, dataTree.childrenAt(position), acls)
       }
     }
-    yield merged(rangeBuffer.sorted(), inOrder(state, changedByRange[range] ?? []))
+    yield merged(rangeBuffer.sorted(), inOrder(dataTree, changedByRange[range] ?? []))
   }
 }
 
 /** Returns the handles of the changed znodes, grouped by range. */
 function changedIn(
-  state: DataTree,
-  rangeOf: (path: string) => number,
+  dataTree: DataTree,
+  findRangeIndex: (path: string) => number,
   isWanted: (key: string) => boolean,
 ): ZnodeHandle[][] {
   const handlesByRange: ZnodeHandle[][] = []
-  const { znodes } = state.tree
+  const { znodes } = dataTree.tree
   for (const handle of znodes.handles()) {
     const key = znodes.key(handle)
     if (!isWanted(key)) continue
-    const range = rangeOf(znodeKeyToPath(key))
-    const handles = handlesByRange[range] ?? []
-    handlesByRange[range] = handles
-    handles.push(handle)
+    const rangeIndex = findRangeIndex(znodeKeyToPath(key))
+    const rangeHandles = handlesByRange[rangeIndex] ?? []
+    handlesByRange[rangeIndex] = rangeHandles
+    rangeHandles.push(handle)
   }
   return handlesByRange
 }
 
 function* inOrder({ tree: { znodes } }: DataTree, handles: readonly ZnodeHandle[]): Generator<ZnodeWithPath> {
-  const entries = handles.map(handle => ({ path: znodeKeyToPath(znodes.key(handle)), handle }))
-  entries.sort((a, b) => (a.path < b.path ? -1 : 1))
-  for (const { path, handle } of entries) yield { path, znode: znodes.znode(handle) }
+  const pathHandles = handles.map(handle => ({ path: znodeKeyToPath(znodes.key(handle)), handle }))
+  pathHandles.sort((a, b) => (a.path < b.path ? -1 : 1))
+  for (const { path, handle } of pathHandles) yield { path, znode: znodes.znode(handle) }
 }
 
 export interface ZnodeWithPath {
@@ -94,11 +94,11 @@ export interface ZnodeWithPath {
 }
 
 /** Merges two sorted sequences. */
-function* merged(untouched: Iterable<ZnodeWithPath>, changed: Iterator<ZnodeWithPath>): Generator<ZnodeWithPath> {
+function* merged(untouchedZnodes: Iterable<ZnodeWithPath>, changed: Iterator<ZnodeWithPath>): Generator<ZnodeWithPath> {
   let next = changed.next()
-  for (const znode of untouched) {
-    for (; !next.done && next.value.path < znode.path; next = changed.next()) yield next.value
-    yield znode
+  for (const untouchedZnode of untouchedZnodes) {
+    for (; !next.done && next.value.path < untouchedZnode.path; next = changed.next()) yield next.value
+    yield untouchedZnode
   }
   for (; !next.done; next = changed.next()) yield next.value
 }

@@ -16,12 +16,12 @@ export interface ZnodeTotals {
   readonly ephemerals: number
 }
 
-export function computeTreeTotals({ znodes }: ZnodeTree, rules: ReplayRulesVersion): ZnodeTotals {
+export function computeTreeTotals({ znodes }: ZnodeTree, replayRules: ReplayRulesVersion): ZnodeTotals {
   let dataBytes = 0
   let ephemerals = 0
   for (const handle of znodes.handles()) {
     dataBytes += znodes.dataBytes(handle)
-    if (getClientVisibleOwner(znodes.ephemeralOwner(handle), rules) !== 0n) ephemerals++
+    if (getClientVisibleOwner(znodes.ephemeralOwner(handle), replayRules) !== 0n) ephemerals++
   }
   return { znodes: znodes.size, dataBytes, ephemerals }
 }
@@ -45,7 +45,7 @@ export function formatJsonHeaderLine(
     ephemerals,
     sessions: [...sessions]
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([id, timeoutMs]) => ({ id: formatHex(id), timeoutMs })),
+      .map(([sessionId, timeoutMs]) => ({ id: formatHex(sessionId), timeoutMs })),
   })
 }
 
@@ -60,7 +60,7 @@ function jsonLine(value: unknown): string {
 }
 
 /** Formats a znode as a JSON line. `path` must come from `znodeKeyToPath`. */
-export function formatZnodeJsonLine(path: string, znode: Znode, rules: ReplayRulesVersion): string {
+export function formatZnodeJsonLine(path: string, znode: Znode, replayRules: ReplayRulesVersion): string {
   return jsonLine({
     path,
     dataBase64: znode.data?.toString('base64') ?? null,
@@ -78,7 +78,7 @@ export function formatZnodeJsonLine(path: string, znode: Znode, rules: ReplayRul
       version: znode.version,
       cversion: (2 * znode.cversion - znode.children) | 0,
       aversion: znode.aversion,
-      ephemeralOwner: formatHex(getClientVisibleOwner(znode.ephemeralOwner, rules)),
+      ephemeralOwner: formatHex(getClientVisibleOwner(znode.ephemeralOwner, replayRules)),
       pzxid: formatHex(znode.pzxid),
     },
     persisted: { cversion: znode.cversion, ephemeralOwner: formatHex(znode.ephemeralOwner) },

@@ -17,23 +17,23 @@ export interface Quota {
   readonly usage: Readonly<Record<'znodes' | 'bytes', number>>
 }
 
-/** @param texts the data of the znodes below /zookeeper/quota, such as `count=-1,bytes=-1=;countHardLimit=8` */
-export function parseQuotas(texts: ReadonlyMap<ByteString, string>): readonly Quota[] {
-  return [...texts].flatMap(([key, limits]) => {
-    if (!key.endsWith(LIMITS)) return []
-    const path = key.slice(quotasPath.length, -LIMITS.length)
-    const stats = texts.get(`${quotasPath}${path}${STATS}`) ?? ''
+/** @param textByPath the data of the znodes below /zookeeper/quota, such as `count=-1,bytes=-1=;countHardLimit=8` */
+export function parseQuotas(textByPath: ReadonlyMap<ByteString, string>): readonly Quota[] {
+  return [...textByPath].flatMap(([znodePath, limitsText]) => {
+    if (!znodePath.endsWith(LIMITS)) return []
+    const path = znodePath.slice(quotasPath.length, -LIMITS.length)
+    const statsText = textByPath.get(`${quotasPath}${path}${STATS}`) ?? ''
     return {
       path,
-      hardLimit: { znodes: readNumber(limits, 'countHardLimit'), bytes: readNumber(limits, 'byteHardLimit') },
-      usage: { znodes: readNumber(stats, 'count') ?? 0, bytes: readNumber(stats, 'bytes') ?? 0 },
+      hardLimit: { znodes: readNumber(limitsText, 'countHardLimit'), bytes: readNumber(limitsText, 'byteHardLimit') },
+      usage: { znodes: readNumber(statsText, 'count') ?? 0, bytes: readNumber(statsText, 'bytes') ?? 0 },
     }
   })
 }
 
 /** Returns undefined for -1, which means no limit (StatsTrack.java). */
-function readNumber(text: string, name: string): number | undefined {
-  const digits = new RegExp(`(?:^|[,;])${name}=(\\d+)`).exec(text)?.[1]
+function readNumber(text: string, fieldName: string): number | undefined {
+  const digits = new RegExp(`(?:^|[,;])${fieldName}=(\\d+)`).exec(text)?.[1]
   return digits === undefined ? undefined : Number(digits)
 }
 
@@ -56,9 +56,9 @@ export class QuotaUsage {
   #count = 0
   #bytes = 0
 
-  constructor(key: string) {
-    this.#key = key
-    this.#limited = Buffer.from(key, 'latin1')
+  constructor(limitedPath: string) {
+    this.#key = limitedPath
+    this.#limited = Buffer.from(limitedPath, 'latin1')
   }
 
   add(path: ByteSpan, dataBytes: number): void {
@@ -74,8 +74,8 @@ export class QuotaUsage {
 
   /** Writes the counts as a server would show them. */
   settle(tree: ZnodeTree): void {
-    const stats = tree.znodes.findKey(`${quotasPath}${this.#key}${STATS}`)
-    const data = Buffer.from(`count=${this.#count},bytes=${this.#bytes}`)
-    if (stats !== 0) tree.znodes.setData(stats, new ByteSpan(data, 0, data.length))
+    const statsHandle = tree.znodes.findKey(`${quotasPath}${this.#key}${STATS}`)
+    const statsData = Buffer.from(`count=${this.#count},bytes=${this.#bytes}`)
+    if (statsHandle !== 0) tree.znodes.setData(statsHandle, new ByteSpan(statsData, 0, statsData.length))
   }
 }

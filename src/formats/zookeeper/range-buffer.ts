@@ -31,36 +31,36 @@ export class ZnodeRangeBuffer {
     this.#inByteOrder = true
   }
 
-  keep(znode: SnapshotZnode, children: number, acls: AclTable): void {
+  keep(znode: SnapshotZnode, childCount: number, acls: AclTable): void {
     this.#acls = acls
     // Byte order is guaranteed to match text order only for ASCII paths.
     if (this.#inByteOrder && !znode.path.isAscii) this.#inByteOrder = false
-    const size = CHILDREN_BYTES + znode.size
-    if (size > BLOCK_BYTES) {
-      const ownBuffer = Buffer.allocUnsafeSlow(size)
-      ownBuffer.writeUInt32BE(children)
+    const entrySize = CHILDREN_BYTES + znode.size
+    if (entrySize > BLOCK_BYTES) {
+      const ownBuffer = Buffer.allocUnsafeSlow(entrySize)
+      ownBuffer.writeUInt32BE(childCount)
       znode.copyTo(ownBuffer, CHILDREN_BYTES)
       this.#places.push(-this.#largeBuffers.push(ownBuffer))
       return
     }
-    if (this.#offset + size > BLOCK_BYTES) {
+    if (this.#offset + entrySize > BLOCK_BYTES) {
       this.#block++
       this.#offset = 0
     }
     const block = this.#blocks[this.#block] ?? Buffer.allocUnsafeSlow(BLOCK_BYTES)
     this.#blocks[this.#block] = block
-    block.writeUInt32BE(children, this.#offset)
+    block.writeUInt32BE(childCount, this.#offset)
     znode.copyTo(block, this.#offset + CHILDREN_BYTES)
     this.#places.push(this.#block * BLOCK_BYTES + this.#offset)
-    this.#offset += size
+    this.#offset += entrySize
   }
 
   /** Yields the znodes sorted by path. */
   *sorted(): Generator<{ path: string; znode: Znode }> {
     for (const address of this.#inByteOrder ? this.#byBytes() : this.#byText()) {
       const znode = this.#found(address)
-      const children = this.#bufferOf(address).readUInt32BE(startOf(address))
-      yield { path: znodeKeyToPath(znode.key), znode: snapshotZnodeToZnode(znode, children, this.#acls) }
+      const childCount = this.#bufferOf(address).readUInt32BE(startOf(address))
+      yield { path: znodeKeyToPath(znode.key), znode: snapshotZnodeToZnode(znode, childCount, this.#acls) }
     }
   }
 
@@ -68,18 +68,18 @@ export class ZnodeRangeBuffer {
     return this.#places.sort((a, b) => {
       const buffer = this.#bufferOf(a)
       const otherBuffer = this.#bufferOf(b)
-      const oneAt = startOf(a) + CHILDREN_BYTES
-      const otherAt = startOf(b) + CHILDREN_BYTES
-      const oneEnd = oneAt + 4 + buffer.readInt32BE(oneAt)
-      const otherEnd = otherAt + 4 + otherBuffer.readInt32BE(otherAt)
-      return buffer.compare(otherBuffer, otherAt + 4, otherEnd, oneAt + 4, oneEnd)
+      const pathOffset = startOf(a) + CHILDREN_BYTES
+      const otherOffset = startOf(b) + CHILDREN_BYTES
+      const pathEnd = pathOffset + 4 + buffer.readInt32BE(pathOffset)
+      const otherEnd = otherOffset + 4 + otherBuffer.readInt32BE(otherOffset)
+      return buffer.compare(otherBuffer, otherOffset + 4, otherEnd, pathOffset + 4, pathEnd)
     })
   }
 
   /** Sorts by the displayed text, which is needed if any path is not ASCII. */
   #byText(): readonly number[] {
-    const entries = this.#places.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
-    return entries.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)
+    const pathAddresses = this.#places.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
+    return pathAddresses.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)
   }
 
   #found(address: number): SnapshotZnode {

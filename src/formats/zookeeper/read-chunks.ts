@@ -12,15 +12,15 @@ export const DECOMPRESS_CHUNK_BYTES = 256 * 1024
 
 /** Streams a file. Each chunk is valid only until the next one is requested. */
 export async function* readFileChunks(path: string): AsyncGenerator<Uint8Array> {
-  const file = await open(path)
+  const fileHandle = await open(path)
   try {
-    const memory = Buffer.allocUnsafeSlow(PIECE_BYTES)
+    const readBuffer = Buffer.allocUnsafeSlow(PIECE_BYTES)
     for (;;) {
-      const { bytesRead } = await file.read(memory, 0, memory.length, null)
+      const { bytesRead } = await fileHandle.read(readBuffer, 0, readBuffer.length, null)
       if (bytesRead === 0) return
-      yield memory.subarray(0, bytesRead)
+      yield readBuffer.subarray(0, bytesRead)
     }
   } finally {
-    await file.close()
+    await fileHandle.close()
   }
 }

@@ -19,15 +19,15 @@ export type ReplayRulesVersion = '3.4' | '3.6'
 export function applyTransaction(
   tree: ZnodeTree,
   transaction: Transaction,
-  rules: ReplayRulesVersion,
+  replayRules: ReplayRulesVersion,
   change: TxnBody = transaction.change,
 ): void {
   switch (change.kind) {
     case 'create':
-      create(tree, transaction, change, rules)
+      create(tree, transaction, change, replayRules)
       return
     case 'delete':
-      removeAt(tree, change.path, transaction.zxid, rules)
+      removeAt(tree, change.path, transaction.zxid, replayRules)
       return
     case 'setData': {
       const handle = find(tree, change.path)
@@ -45,17 +45,17 @@ export function applyTransaction(
       tree.sessions.set(transaction.session, change.timeoutMs)
       return
     case 'closeSession': {
-      for (const path of change.paths ?? []) removeAt(tree, path, transaction.zxid, rules)
-      for (const key of [...(tree.ephemerals.get(transaction.session) ?? [])]) {
-        const bytes = Buffer.from(key, 'latin1')
-        removeAt(tree, new ByteSpan(bytes, 0, bytes.length), transaction.zxid, rules)
+      for (const ephemeralPath of change.paths ?? []) removeAt(tree, ephemeralPath, transaction.zxid, replayRules)
+      for (const ephemeralKey of [...(tree.ephemerals.get(transaction.session) ?? [])]) {
+        const pathBytes = Buffer.from(ephemeralKey, 'latin1')
+        removeAt(tree, new ByteSpan(pathBytes, 0, pathBytes.length), transaction.zxid, replayRules)
       }
       tree.sessions.delete(transaction.session)
       return
     }
     case 'multi':
-      if (change.changes.some(part => part.kind === 'error')) return // If one part failed, the whole multi had no effect.
-      for (const part of change.changes) applyTransaction(tree, transaction, rules, part)
+      if (change.changes.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
+      for (const subChange of change.changes) applyTransaction(tree, transaction, replayRules, subChange)
       return
     case 'check':
     case 'error':
@@ -69,39 +69,39 @@ function create(
   tree: ZnodeTree,
   { zxid, time, session }: Transaction,
   change: Create,
-  rules: ReplayRulesVersion,
+  replayRules: ReplayRulesVersion,
 ): void {
   const { path, data } = change
   const { znodes } = tree
-  const parent = parentOf(tree, path)
-  if (parent === 0 || path.length === 0 || isSlash(path)) return
+  const parentHandle = parentOf(tree, path)
+  if (parentHandle === 0 || path.length === 0 || isSlash(path)) return
   const existingHandle = znodes.find(path.bytes, path.start, path.end)
-  const oldCversion = znodes.cversion(parent)
-  const cversion = change.parentCVersion === -1 ? oldCversion + 1 : change.parentCVersion
-  if (cversion > oldCversion || (rules === '3.4' && existingHandle === 0)) {
-    znodes.setCversion(parent, cversion)
-    znodes.setPzxid(parent, zxid)
+  const oldCversion = znodes.cversion(parentHandle)
+  const newCversion = change.parentCVersion === -1 ? oldCversion + 1 : change.parentCVersion
+  if (newCversion > oldCversion || (replayRules === '3.4' && existingHandle === 0)) {
+    znodes.setCversion(parentHandle, newCversion)
+    znodes.setPzxid(parentHandle, zxid)
   }
   const acl = change.acl ?? OPEN_ACL
   if (existingHandle !== 0) {
     if (!znodes.acl(existingHandle)) znodes.setAcl(existingHandle, acl, znodes.aversion(existingHandle))
     return
   }
-  znodes.addChildren(parent, 1)
+  znodes.addChildren(parentHandle, 1)
   const handle = znodes.add(path, data, acl)
   znodes.setCreated(handle, zxid, time, owner(change.lifetime, session))
   indexEphemeralOwner(tree, handle)
 }
 
-function removeAt(tree: ZnodeTree, path: ByteSpan, zxid: bigint, rules: ReplayRulesVersion): void {
+function removeAt(tree: ZnodeTree, path: ByteSpan, zxid: bigint, replayRules: ReplayRulesVersion): void {
   const { znodes } = tree
   const handle = path.length === 0 ? 0 : znodes.find(path.bytes, path.start, path.end)
-  const parent = parentOf(tree, path)
-  const isLater = parent !== 0 && zxid > znodes.pzxid(parent)
-  if (parent !== 0 && (handle === 0 ? rules === '3.6' && isLater : rules === '3.4' || isLater)) {
-    znodes.setPzxid(parent, zxid)
+  const parentHandle = parentOf(tree, path)
+  const isLater = parentHandle !== 0 && zxid > znodes.pzxid(parentHandle)
+  if (parentHandle !== 0 && (handle === 0 ? replayRules === '3.6' && isLater : replayRules === '3.4' || isLater)) {
+    znodes.setPzxid(parentHandle, zxid)
   }
-  if (handle !== 0) removeZnode(tree, handle, parent)
+  if (handle !== 0) removeZnode(tree, handle, parentHandle)
 }
 
 function owner(lifetime: ZnodeLifetime, session: bigint): bigint {

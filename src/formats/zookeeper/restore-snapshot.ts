@@ -59,24 +59,24 @@ export const getRestoreSnapshotFileName = (epoch: bigint): string => `snapshot.$
  * use.
  */
 export async function* encodeRestoreSnapshot(state: DataTree, options: RestoreSnapshotOptions): AsyncGenerator<Buffer> {
-  const acls = new AclIdTable()
+  const aclIds = new AclIdTable()
   for await (const batch of restoreSnapshotZnodes(state, options)) {
-    for (const [, { acl }] of batch) if (acl) acls.idOfShared(acl)
+    for (const [, { acl }] of batch) if (acl) aclIds.idOfShared(acl)
   }
-  yield* encodeSnapshot(acls, restoreSnapshotZnodes(state, options))
+  yield* encodeSnapshot(aclIds, restoreSnapshotZnodes(state, options))
 }
 
 /** Counts the znodes that a restore keeps and leaves out. `kib` is an upper bound for the size of its snapshot. */
 export async function measureRestoreSnapshot(
-  state: DataTree,
+  dataTree: DataTree,
 ): Promise<{ leftOut: RestoreSnapshotZnodeCounts; kib: number }> {
   const leftOut = { ephemerals: 0, containers: 0, ttl: 0, kept: 0 }
-  let bytes = 64 * 1024 * 1024
-  for await (const batch of state.parentsFirst()) {
+  let estimatedBytes = 64 * 1024 * 1024
+  for await (const batch of dataTree.parentsFirst()) {
     for (const [key, { data, ephemeralOwner }] of batch) {
-      bytes += key.length + (data?.length ?? 0) + 80
+      estimatedBytes += key.length + (data?.length ?? 0) + 80
       if (isOwn(key)) continue
-      if (isEphemeral(ephemeralOwner, state.rules)) leftOut.ephemerals++
+      if (isEphemeral(ephemeralOwner, dataTree.rules)) leftOut.ephemerals++
       else {
         leftOut.kept++
         if (ephemeralOwner === CONTAINER_OWNER) leftOut.containers++
@@ -84,57 +84,57 @@ export async function measureRestoreSnapshot(
       }
     }
   }
-  return { leftOut, kib: Math.ceil(bytes / 1024) }
+  return { leftOut, kib: Math.ceil(estimatedBytes / 1024) }
 }
 
 const isEphemeral = (owner: bigint, rules: ReplayRulesVersion): boolean => getClientVisibleOwner(owner, rules) !== 0n
 
 /** Yields the znodes of the restore snapshot in batches, parents before their children. */
 async function* restoreSnapshotZnodes(
-  state: DataTree,
+  dataTree: DataTree,
   options: RestoreSnapshotOptions,
 ): AsyncGenerator<readonly (readonly [string, Znode])[]> {
   const { dataByPath = new Map<string, Buffer | null>() } = options
-  const leaveOut = new Set(options.leaveOut)
+  const excludedPaths = new Set(options.leaveOut)
   /** The edited znodes and their ancestors, each with its ACL once it is in the snapshot. */
-  const acls = new Map<string, readonly Acl[] | undefined>([['', OPEN_ACL]])
-  for (const path of dataByPath.keys())
-    for (let key = path; !acls.has(key); key = getParentKey(key)) acls.set(key, undefined)
-  for await (const batch of state.parentsFirst()) {
-    const znodes = kept(batch, state.rules, leaveOut, options)
-    for (const [key, { acl }] of znodes) if (acls.has(key)) acls.set(key, acl ?? OPEN_ACL)
-    yield znodes
+  const aclByPath = new Map<string, readonly Acl[] | undefined>([['', OPEN_ACL]])
+  for (const editedPath of dataByPath.keys())
+    for (let key = editedPath; !aclByPath.has(key); key = getParentKey(key)) aclByPath.set(key, undefined)
+  for await (const batch of dataTree.parentsFirst()) {
+    const keptZnodes = kept(batch, dataTree.rules, excludedPaths, options)
+    for (const [key, { acl }] of keptZnodes) if (aclByPath.has(key)) aclByPath.set(key, acl ?? OPEN_ACL)
+    yield keptZnodes
   }
-  const addedKeys = [...acls.keys()].filter(key => !acls.get(key)).sort()
+  const addedKeys = [...aclByPath.keys()].filter(key => !aclByPath.get(key)).sort()
   yield addedKeys.map(key => {
-    const acl = acls.get(getParentKey(key)) ?? OPEN_ACL
-    acls.set(key, acl)
+    const acl = aclByPath.get(getParentKey(key)) ?? OPEN_ACL
+    aclByPath.set(key, acl)
     return [key, { ...ownZnode({ data: dataByPath.get(key) ?? null, children: 0 }, options), acl }] as const
   })
-  yield options.addedZnodes.map(znode => [znode.path, ownZnode(znode, options)] as const)
+  yield options.addedZnodes.map(addedZnode => [addedZnode.path, ownZnode(addedZnode, options)] as const)
 }
 
 function kept(
   batch: readonly (readonly [string, Znode])[],
-  rules: ReplayRulesVersion,
-  leaveOut: ReadonlySet<string>,
+  replayRules: ReplayRulesVersion,
+  excludedPaths: ReadonlySet<string>,
   { marks, config, dataByPath }: RestoreSnapshotOptions,
 ): readonly (readonly [string, Znode])[] {
   return batch
-    .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, rules))
-    .filter(([key]) => !isAtOrBelowAny(key, leaveOut))
-    .map(entry => {
-      const [key, znode] = entry
+    .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, replayRules))
+    .filter(([key]) => !isAtOrBelowAny(key, excludedPaths))
+    .map(keyedZnode => {
+      const [key, znode] = keyedZnode
       if (config && key === '/zookeeper/config') return [key, { ...znode, data: config }] as const
       const data = dataByPath?.get(key)
       if (data !== undefined) return [key, { ...znode, data, ephemeralOwner: 0n }] as const
-      if (znode.ephemeralOwner === 0n || knows(marks, znode.ephemeralOwner)) return entry
+      if (znode.ephemeralOwner === 0n || knows(marks, znode.ephemeralOwner)) return keyedZnode
       return [key, { ...znode, ephemeralOwner: 0n }] as const
     })
 }
 
-const knows = (marks: SupportedZnodeKinds, owner: bigint): boolean =>
-  marks === 'containers-and-ttl' || (marks === 'containers' && owner === CONTAINER_OWNER)
+const knows = (supportedKinds: SupportedZnodeKinds, ephemeralOwner: bigint): boolean =>
+  supportedKinds === 'containers-and-ttl' || (supportedKinds === 'containers' && ephemeralOwner === CONTAINER_OWNER)
 
 function ownZnode({ data, children }: Pick<Znode, 'data' | 'children'>, { epoch, now }: RestoreSnapshotOptions): Znode {
   const zxid = epoch << 32n

@@ -2,8 +2,8 @@
 // It ignores other keys, and takes most malformed numbers and booleans for their defaults.
 
 /** Each key for TLS with clients has a twin for TLS between members. */
-const toKeys = (text: string): readonly string[] =>
-  text
+const toKeys = (keysText: string): readonly string[] =>
+  keysText
     .replaceAll(/\sssl\.(\S+)/g, '$& ssl.quorum.$1')
     .trim()
     .split(/\s+/)

@@ -11,35 +11,35 @@ const HEADER_BYTES = 16
 const LARGEST_BLOCK = 64 * 1024 * 1024
 
 /** Decompresses a snappy-java stream. Throws `DamagedFileError` with the offset in the compressed file. */
-export async function* decompressSnappyStream(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const window = new BufferedStreamReader(compressed)
+export async function* decompressSnappyStream(compressedChunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const stream = new BufferedStreamReader(compressedChunks)
   try {
-    if (!(await window.fill(HEADER_BYTES)) || !window.bytes.subarray(window.offset, window.offset + 8).equals(MAGIC)) {
-      throw new DamagedFileError(0, 'the header of a snappy-java stream', window.bytes.subarray(0, 8).toString('hex'))
+    if (!(await stream.fill(HEADER_BYTES)) || !stream.bytes.subarray(stream.offset, stream.offset + 8).equals(MAGIC)) {
+      throw new DamagedFileError(0, 'the header of a snappy-java stream', stream.bytes.subarray(0, 8).toString('hex'))
     }
-    window.take(HEADER_BYTES)
-    while (await window.fill(4)) {
-      const length = window.bytes.readInt32BE(window.offset)
-      const start = window.position
-      if (length <= 0 || length > LARGEST_BLOCK)
-        throw new DamagedFileError(start, 'the length of a block', String(length))
-      if (!(await window.fill(4 + length)))
-        throw new DamagedFileError(start, `a block of ${length} bytes`, 'the end of the file')
-      yield unsnappyBlock(window.bytes.subarray(window.offset + 4, window.offset + 4 + length), start)
-      window.take(4 + length)
+    stream.take(HEADER_BYTES)
+    while (await stream.fill(4)) {
+      const blockLength = stream.bytes.readInt32BE(stream.offset)
+      const blockOffset = stream.position
+      if (blockLength <= 0 || blockLength > LARGEST_BLOCK)
+        throw new DamagedFileError(blockOffset, 'the length of a block', String(blockLength))
+      if (!(await stream.fill(4 + blockLength)))
+        throw new DamagedFileError(blockOffset, `a block of ${blockLength} bytes`, 'the end of the file')
+      yield unsnappyBlock(stream.bytes.subarray(stream.offset + 4, stream.offset + 4 + blockLength), blockOffset)
+      stream.take(4 + blockLength)
     }
-    if (window.available > 0)
-      throw new DamagedFileError(window.position, 'the length of a block', 'the end of the file')
+    if (stream.available > 0)
+      throw new DamagedFileError(stream.position, 'the length of a block', 'the end of the file')
   } finally {
-    await window.close()
+    await stream.close()
   }
 }
 
-function unsnappyBlock(block: Buffer, offset: number): Uint8Array {
+function unsnappyBlock(block: Buffer, fileOffset: number): Uint8Array {
   try {
     return decodeSnappy(block, LARGEST_BLOCK)
   } catch (error) {
     if (!(error instanceof SnappyDamageError)) throw error
-    throw new DamagedFileError(offset, 'a block of raw Snappy', error.message)
+    throw new DamagedFileError(fileOffset, 'a block of raw Snappy', error.message)
   }
 }

@@ -52,12 +52,12 @@ export function readPersistedStat(bytes: Uint8Array, offset: number): PersistedS
 const isZero = (bytes: Uint8Array, offset: number): boolean =>
   readInt32BE(bytes, offset) === 0 && readInt32BE(bytes, offset + 4) === 0
 
-/** Returns `knownZxid` if the same bytes are at `knownAt`. */
-function zxidAt(bytes: Uint8Array, offset: number, knownAt: number, knownZxid: bigint): bigint {
-  const isSame =
-    readInt32BE(bytes, offset + 4) === readInt32BE(bytes, knownAt + 4) &&
-    readInt32BE(bytes, offset) === readInt32BE(bytes, knownAt)
-  return isSame ? knownZxid : readUint64BE(bytes, offset)
+/** Returns `knownZxid` if the same bytes are at `knownOffset`. */
+function zxidAt(bytes: Uint8Array, offset: number, knownOffset: number, knownZxid: bigint): bigint {
+  const isKnownZxid =
+    readInt32BE(bytes, offset + 4) === readInt32BE(bytes, knownOffset + 4) &&
+    readInt32BE(bytes, offset) === readInt32BE(bytes, knownOffset)
+  return isKnownZxid ? knownZxid : readUint64BE(bytes, offset)
 }
 
 /** A view of one znode in a streamed snapshot. Copy it to keep it. */
@@ -178,11 +178,11 @@ export class MaxZxidTracker {
   }
 
   #see(bytes: Buffer, offset: number): void {
-    const high = readUint32BE(bytes, offset)
-    if (high < this.#high) return
-    const low = readUint32BE(bytes, offset + 4)
-    if (high === this.#high && low <= this.#low) return
-    this.#high = high
-    this.#low = low
+    const zxidEpoch = readUint32BE(bytes, offset)
+    if (zxidEpoch < this.#high) return
+    const zxidCounter = readUint32BE(bytes, offset + 4)
+    if (zxidEpoch === this.#high && zxidCounter <= this.#low) return
+    this.#high = zxidEpoch
+    this.#low = zxidCounter
   }
 }

@@ -43,178 +43,178 @@ export type SnapshotPart =
  * Yields the parts of a snapshot in order. The last part, `sealed`, comes only if every checksum was right, so be ready
  * to drop the znodes before it. Throws `DamagedFileError`.
  */
-export async function* decodeSnapshot(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<SnapshotPart> {
-  const window = new BufferedStreamReader(bytes)
+export async function* decodeSnapshot(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<SnapshotPart> {
+  const stream = new BufferedStreamReader(chunks)
   try {
-    await header(window)
-    yield { kind: 'sessions', sessions: await sessions(window) }
-    yield { kind: 'acls', acls: await aclTable(window) }
-    let count = 0
+    await header(stream)
+    yield { kind: 'sessions', sessions: await sessions(stream) }
+    yield { kind: 'acls', acls: await aclTable(stream) }
+    let znodeCount = 0
     for (;;) {
-      const { znodes, ended } = await someZnodes(window)
-      count += znodes.length
+      const { znodes, ended } = await someZnodes(stream)
+      znodeCount += znodes.length
       if (znodes.length > 0) yield { kind: 'znodes', znodes }
       if (ended) break
     }
-    yield { kind: 'sealed', seal: await seals(window, count) }
+    yield { kind: 'sealed', seal: await seals(stream, znodeCount) }
   } finally {
-    await window.close()
+    await stream.close()
   }
 }
 
-async function header(window: BufferedStreamReader): Promise<void> {
-  await want(window, FILE_HEADER_BYTES, 'the header of a snapshot')
-  const magic = window.bytes.readInt32BE(window.offset)
+async function header(stream: BufferedStreamReader): Promise<void> {
+  await want(stream, FILE_HEADER_BYTES, 'the header of a snapshot')
+  const magic = stream.bytes.readInt32BE(stream.offset)
   if (magic !== SNAPSHOT_MAGIC) throw new DamagedFileError(0, 'ZKSN, the mark of a snapshot', formatHex(magic >>> 0))
-  const version = window.bytes.readInt32BE(window.offset + 4)
+  const version = stream.bytes.readInt32BE(stream.offset + 4)
   if (version !== FORMAT_VERSION) throw new DamagedFileError(4, `format version ${FORMAT_VERSION}`, String(version))
-  window.take(FILE_HEADER_BYTES)
+  stream.take(FILE_HEADER_BYTES)
 }
 
-async function sessions(window: BufferedStreamReader): Promise<Session[]> {
+async function sessions(stream: BufferedStreamReader): Promise<Session[]> {
   const sessionList: Session[] = []
-  for (let remainingCount = await count(window, 'a count of sessions'); remainingCount > 0; remainingCount--) {
-    const jute = await reader(window, 12, 'a session')
-    sessionList.push({ id: jute.unsignedLong(), timeoutMs: jute.int() })
-    window.take(12)
+  for (let remainingCount = await count(stream, 'a count of sessions'); remainingCount > 0; remainingCount--) {
+    const juteReader = await reader(stream, 12, 'a session')
+    sessionList.push({ id: juteReader.unsignedLong(), timeoutMs: juteReader.int() })
+    stream.take(12)
   }
   return sessionList
 }
 
-async function aclTable(window: BufferedStreamReader): Promise<Map<bigint, Acl[]>> {
-  const table = new Map<bigint, Acl[]>()
-  for (let aclsLeft = await count(window, 'a count of ACLs'); aclsLeft > 0; aclsLeft--) {
-    const id = (await reader(window, 8, 'the id of an ACL')).long()
-    window.take(8)
-    const entries: Acl[] = []
-    for (let entriesLeft = await count(window, 'a count of ACL entries'); entriesLeft > 0; entriesLeft--) {
-      const perms = (await reader(window, 4, 'the permissions of an ACL entry')).int()
-      window.take(4)
-      entries.push({ perms, scheme: await string(window, 'a scheme'), id: await string(window, 'an ACL id') })
+async function aclTable(stream: BufferedStreamReader): Promise<Map<bigint, Acl[]>> {
+  const aclById = new Map<bigint, Acl[]>()
+  for (let aclsLeft = await count(stream, 'a count of ACLs'); aclsLeft > 0; aclsLeft--) {
+    const aclId = (await reader(stream, 8, 'the id of an ACL')).long()
+    stream.take(8)
+    const aclEntries: Acl[] = []
+    for (let entriesLeft = await count(stream, 'a count of ACL entries'); entriesLeft > 0; entriesLeft--) {
+      const perms = (await reader(stream, 4, 'the permissions of an ACL entry')).int()
+      stream.take(4)
+      aclEntries.push({ perms, scheme: await string(stream, 'a scheme'), id: await string(stream, 'an ACL id') })
     }
-    table.set(id, entries)
+    aclById.set(aclId, aclEntries)
   }
-  return table
+  return aclById
 }
 
 /** Reads a batch of znodes, and returns it early rather than wait for more bytes. */
-async function someZnodes(window: BufferedStreamReader): Promise<{ znodes: SnapshotZnode[]; ended: boolean }> {
+async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: SnapshotZnode[]; ended: boolean }> {
   const znodes: SnapshotZnode[] = []
   while (znodes.length < ZNODES_AT_ONCE) {
-    if (window.available < 4) {
+    if (stream.available < 4) {
       if (znodes.length > 0) return { znodes, ended: false }
-      await want(window, 4, 'a path')
+      await want(stream, 4, 'a path')
     }
-    const pathLength = readInt32BE(window.bytes, window.offset)
-    checkLength(window.position, pathLength, 0, 'the length of a path')
-    const dataAt = 4 + pathLength
+    const pathLength = readInt32BE(stream.bytes, stream.offset)
+    checkLength(stream.position, pathLength, 0, 'the length of a path')
+    const dataOffset = 4 + pathLength
     if (pathLength === 1) {
-      await want(window, 5, 'a path')
-      if (window.bytes[window.offset + 4] === 0x2f) {
-        window.take(5)
+      await want(stream, 5, 'a path')
+      if (stream.bytes[stream.offset + 4] === 0x2f) {
+        stream.take(5)
         return { znodes, ended: true }
       }
     }
-    if (window.available < dataAt + 4) {
+    if (stream.available < dataOffset + 4) {
       if (znodes.length > 0) return { znodes, ended: false }
-      await want(window, dataAt + 4, 'a path and the length of its data')
+      await want(stream, dataOffset + 4, 'a path and the length of its data')
     }
-    const dataLength = readInt32BE(window.bytes, window.offset + dataAt)
-    checkLength(window.position + dataAt, dataLength, -1, 'the length of data')
-    const dataEnd = dataAt + 4 + Math.max(dataLength, 0)
-    const size = dataEnd + 8 + PERSISTED_STAT_BYTES
-    if (window.available < size) {
+    const dataLength = readInt32BE(stream.bytes, stream.offset + dataOffset)
+    checkLength(stream.position + dataOffset, dataLength, -1, 'the length of data')
+    const dataEnd = dataOffset + 4 + Math.max(dataLength, 0)
+    const znodeSize = dataEnd + 8 + PERSISTED_STAT_BYTES
+    if (stream.available < znodeSize) {
       if (znodes.length > 0) return { znodes, ended: false }
-      await want(window, size, 'a znode')
+      await want(stream, znodeSize, 'a znode')
     }
-    if (pathLength > 0 && window.bytes[window.offset + 4] !== 0x2f) {
+    if (pathLength > 0 && stream.bytes[stream.offset + 4] !== 0x2f) {
       throw new DamagedFileError(
-        window.position + 4,
+        stream.position + 4,
         'a path that starts with /',
-        formatHex(window.bytes[window.offset + 4] ?? 0),
+        formatHex(stream.bytes[stream.offset + 4] ?? 0),
       )
     }
-    const start = window.offset
-    znodes.push(new SnapshotZnode(window.bytes, start, start + dataAt, start + dataEnd))
-    window.take(size)
+    const znodeStart = stream.offset
+    znodes.push(new SnapshotZnode(stream.bytes, znodeStart, znodeStart + dataOffset, znodeStart + dataEnd))
+    stream.take(znodeSize)
   }
   return { znodes, ended: false }
 }
 
-async function seals(window: BufferedStreamReader, znodes: number): Promise<SnapshotTrailer> {
-  await seal(window, 'the first seal')
-  let digest: Omit<SnapshotTrailer, 'znodes'> = { digestZxid: null }
+async function seals(stream: BufferedStreamReader, znodeCount: number): Promise<SnapshotTrailer> {
+  await seal(stream, 'the first seal')
+  let digestFields: Omit<SnapshotTrailer, 'znodes'> = { digestZxid: null }
   // The remaining length shows what follows: a digest has 33 bytes (version 2), the last zxid 21, and both 54.
-  await window.fill(22)
-  if (window.available > 21) {
-    digest = await digestSection(window)
-    await seal(window, 'the seal of the digest')
-    await window.fill(1)
+  await stream.fill(22)
+  if (stream.available > 21) {
+    digestFields = await digestSection(stream)
+    await seal(stream, 'the seal of the digest')
+    await stream.fill(1)
   }
-  if (window.available > 0) {
-    await want(window, 8, 'the last processed zxid') // This section exists since 3.9.
-    window.take(8)
-    await seal(window, 'the seal of the last processed zxid')
+  if (stream.available > 0) {
+    await want(stream, 8, 'the last processed zxid') // This section exists since 3.9.
+    stream.take(8)
+    await seal(stream, 'the seal of the last processed zxid')
   }
-  if (await window.fill(1)) throw new DamagedFileError(window.position, 'the end of the file', 'more bytes')
-  return { znodes, ...digest }
+  if (await stream.fill(1)) throw new DamagedFileError(stream.position, 'the end of the file', 'more bytes')
+  return { znodes: znodeCount, ...digestFields }
 }
 
-async function digestSection(window: BufferedStreamReader): Promise<Omit<SnapshotTrailer, 'znodes'>> {
-  const jute = await reader(window, 12, 'a digest')
-  const digestZxid = jute.unsignedLong()
-  const version = jute.int()
-  window.take(12)
-  if (version < 2) {
-    await string(window, 'a digest as text')
+async function digestSection(stream: BufferedStreamReader): Promise<Omit<SnapshotTrailer, 'znodes'>> {
+  const juteReader = await reader(stream, 12, 'a digest')
+  const digestZxid = juteReader.unsignedLong()
+  const digestVersion = juteReader.int()
+  stream.take(12)
+  if (digestVersion < 2) {
+    await string(stream, 'a digest as text')
     return { digestZxid }
   }
-  const treeDigest = (await reader(window, 8, 'a digest')).unsignedLong()
-  window.take(8)
-  return digestZxid > 0n && isSupportedDigestVersion(version) ? { digestZxid, treeDigest } : { digestZxid }
+  const treeDigest = (await reader(stream, 8, 'a digest')).unsignedLong()
+  stream.take(8)
+  return digestZxid > 0n && isSupportedDigestVersion(digestVersion) ? { digestZxid, treeDigest } : { digestZxid }
 }
 
 /** Verifies a seal: the Adler-32 of all preceding bytes as a long, followed by the string "/". */
-async function seal(window: BufferedStreamReader, label: string): Promise<void> {
-  const computedSum = BigInt(window.checksum())
-  const offset = window.position
-  const jute = await reader(window, 13, label)
-  const storedSum = jute.unsignedLong()
+async function seal(stream: BufferedStreamReader, sealName: string): Promise<void> {
+  const computedSum = BigInt(stream.checksum())
+  const sealOffset = stream.position
+  const juteReader = await reader(stream, 13, sealName)
+  const storedSum = juteReader.unsignedLong()
   if (storedSum !== computedSum)
-    throw new DamagedFileError(offset, `${label}: checksum ${formatHex(computedSum)}`, formatHex(storedSum))
-  const markerLength = jute.int()
-  if (markerLength !== 1 || jute.bytes[jute.pos] !== 0x2f)
-    throw new DamagedFileError(offset + 8, `${label}: the mark "/"`, 'other bytes')
-  window.take(13)
+    throw new DamagedFileError(sealOffset, `${sealName}: checksum ${formatHex(computedSum)}`, formatHex(storedSum))
+  const markerLength = juteReader.int()
+  if (markerLength !== 1 || juteReader.bytes[juteReader.pos] !== 0x2f)
+    throw new DamagedFileError(sealOffset + 8, `${sealName}: the mark "/"`, 'other bytes')
+  stream.take(13)
 }
 
-async function count(window: BufferedStreamReader, label: string): Promise<number> {
-  const jute = await reader(window, 4, label)
-  const value = jute.int()
-  if (value < -1) throw new DamagedFileError(window.position, label, String(value))
-  window.take(4)
-  return value
+async function count(stream: BufferedStreamReader, fieldLabel: string): Promise<number> {
+  const juteReader = await reader(stream, 4, fieldLabel)
+  const itemCount = juteReader.int()
+  if (itemCount < -1) throw new DamagedFileError(stream.position, fieldLabel, String(itemCount))
+  stream.take(4)
+  return itemCount
 }
 
-async function string(window: BufferedStreamReader, label: string): Promise<ByteString> {
-  const length = (await reader(window, 4, label)).int()
-  checkLength(window.position, length, 0, `the length of ${label}`)
-  await want(window, 4 + length, label)
-  const text = window.bytes.toString('latin1', window.offset + 4, window.offset + 4 + length)
-  window.take(4 + length)
+async function string(stream: BufferedStreamReader, fieldLabel: string): Promise<ByteString> {
+  const length = (await reader(stream, 4, fieldLabel)).int()
+  checkLength(stream.position, length, 0, `the length of ${fieldLabel}`)
+  await want(stream, 4 + length, fieldLabel)
+  const text = stream.bytes.toString('latin1', stream.offset + 4, stream.offset + 4 + length)
+  stream.take(4 + length)
   return text
 }
 
-async function reader(window: BufferedStreamReader, bytes: number, label: string): Promise<JuteReader> {
-  await want(window, bytes, label)
-  return new JuteReader(window.bytes, window.offset)
+async function reader(stream: BufferedStreamReader, byteCount: number, fieldLabel: string): Promise<JuteReader> {
+  await want(stream, byteCount, fieldLabel)
+  return new JuteReader(stream.bytes, stream.offset)
 }
 
-async function want(window: BufferedStreamReader, bytes: number, label: string): Promise<void> {
-  if (window.available >= bytes || (await window.fill(bytes))) return
-  throw new DamagedFileError(window.position, label, `the end of the file after ${window.available} bytes of it`)
+async function want(stream: BufferedStreamReader, byteCount: number, fieldLabel: string): Promise<void> {
+  if (stream.available >= byteCount || (await stream.fill(byteCount))) return
+  throw new DamagedFileError(stream.position, fieldLabel, `the end of the file after ${stream.available} bytes of it`)
 }
 
-function checkLength(offset: number, length: number, minLength: number, label: string): void {
-  if (length < minLength || length > MAX_FIELD_BYTES) throw new DamagedFileError(offset, label, String(length))
+function checkLength(offset: number, length: number, minLength: number, fieldLabel: string): void {
+  if (length < minLength || length > MAX_FIELD_BYTES) throw new DamagedFileError(offset, fieldLabel, String(length))
 }

@@ -39,22 +39,22 @@ export async function readTransactionTimeline(
   const base = snapshot?.zxid ?? (logs[0]?.zxid ?? 1n) - 1n
   const checkResult = snapshot && (await checkSnapshotFile(files, snapshot))
   /** The last transaction that is surely in the snapshot. */
-  const end = checkResult ? maxZxid(checkResult.recordedEnd ?? base, checkResult.latestSeen) : 0n
-  const settledAfter = checkResult?.settledAfter ?? Number.POSITIVE_INFINITY
+  const snapshotEndZxid = checkResult ? maxZxid(checkResult.recordedEnd ?? base, checkResult.latestSeen) : 0n
+  const settledAfterMs = checkResult?.settledAfter ?? Number.POSITIVE_INFINITY
   let earliestPoint: { zxid: bigint; time: number | undefined } | undefined
   let lastPoint: { zxid: bigint; time: number | undefined } = { zxid: base, time: undefined }
   let targetPoint = lastPoint
-  let strict = base
+  let strictZxid = base
   let looseZxid = base
-  let isPast = false
+  let isPastTargetTime = false
   const onTransaction = ({ zxid, time }: { zxid: bigint; time: number }) => {
-    const isSettled = checkResult?.recordedEnd === undefined ? time > settledAfter : zxid >= end
-    if (!earliestPoint && (isSettled || zxid >= fuzzEnd)) earliestPoint = { zxid: maxZxid(zxid, end), time }
+    const isSettled = checkResult?.recordedEnd === undefined ? time > settledAfterMs : zxid >= snapshotEndZxid
+    if (!earliestPoint && (isSettled || zxid >= fuzzEnd)) earliestPoint = { zxid: maxZxid(zxid, snapshotEndZxid), time }
     lastPoint = { zxid, time }
     if (upTo === undefined || zxid <= upTo) targetPoint = lastPoint
     if (timeMs === undefined) return
-    isPast ||= time > timeMs
-    if (!isPast) strict = zxid
+    isPastTargetTime ||= time > timeMs
+    if (!isPastTargetTime) strictZxid = zxid
     if (time <= timeMs) looseZxid = zxid
   }
   await readTransactionLogsUntilGap({
@@ -69,6 +69,6 @@ export async function readTransactionTimeline(
     lastZxid: lastPoint.zxid,
     lastTime: lastPoint.time,
     targetPoint,
-    candidates: [strict, looseZxid],
+    candidates: [strictZxid, looseZxid],
   }
 }

@@ -44,39 +44,39 @@ export type LogPart =
   | { readonly kind: 'end'; readonly end: LogEnd }
 
 /** Yields records in batches, then how the log ends. Every record was verified. */
-export async function* decodeTransactionLog(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
-  const window = new BufferedStreamReader(bytes)
+export async function* decodeTransactionLog(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
+  const stream = new BufferedStreamReader(chunks)
   try {
-    const badHeader = await findHeaderError(window)
-    if (badHeader) {
-      yield { kind: 'end', end: await endAt(window, badHeader, 'no-header') }
+    const headerError = await findHeaderError(stream)
+    if (headerError) {
+      yield { kind: 'end', end: await endAt(stream, headerError, 'no-header') }
       return
     }
-    window.take(FILE_HEADER_BYTES)
+    stream.take(FILE_HEADER_BYTES)
     for (;;) {
-      const { records, trouble, ended } = await someRecords(window)
+      const { records, trouble, ended } = await someRecords(stream)
       if (records.length > 0) yield { kind: 'records', records }
       if (trouble) {
-        yield { kind: 'end', end: await endAt(window, trouble, 'torn') }
+        yield { kind: 'end', end: await endAt(stream, trouble, 'torn') }
         return
       }
       if (ended) {
-        yield { kind: 'end', end: await zerosOrHole(window) }
+        yield { kind: 'end', end: await zerosOrHole(stream) }
         return
       }
     }
   } finally {
-    await window.close()
+    await stream.close()
   }
 }
 
-async function findHeaderError(window: BufferedStreamReader): Promise<DamagedFileError | undefined> {
-  if (!(await window.fill(FILE_HEADER_BYTES))) {
-    return new DamagedFileError(0, 'the 16-byte header of a transaction log', `a file of ${window.available} bytes`)
+async function findHeaderError(stream: BufferedStreamReader): Promise<DamagedFileError | undefined> {
+  if (!(await stream.fill(FILE_HEADER_BYTES))) {
+    return new DamagedFileError(0, 'the 16-byte header of a transaction log', `a file of ${stream.available} bytes`)
   }
-  const magic = window.bytes.readUInt32BE(window.offset)
+  const magic = stream.bytes.readUInt32BE(stream.offset)
   if (magic !== LOG_MAGIC) return new DamagedFileError(0, 'ZKLG, the mark of a transaction log', formatHex(magic))
-  const version = window.bytes.readInt32BE(window.offset + 4)
+  const version = stream.bytes.readInt32BE(stream.offset + 4)
   if (version !== FORMAT_VERSION) return new DamagedFileError(4, `format version ${FORMAT_VERSION}`, String(version))
   return undefined
 }
@@ -88,56 +88,56 @@ interface SomeRecords {
 }
 
 /** Reads a batch of records. It stops before the first bad one, and leaves the window there. */
-async function someRecords(window: BufferedStreamReader): Promise<SomeRecords> {
+async function someRecords(stream: BufferedStreamReader): Promise<SomeRecords> {
   const records: LogRecord[] = []
   while (records.length < RECORDS_AT_ONCE) {
-    if (window.available < FRAME_BYTES) {
+    if (stream.available < FRAME_BYTES) {
       if (records.length > 0) return { records }
-      if (!(await window.fill(FRAME_BYTES))) return { records, ended: true }
+      if (!(await stream.fill(FRAME_BYTES))) return { records, ended: true }
     }
-    const offset = window.position
-    const length = window.view.getInt32(window.offset + 8)
-    if (length === 0 && window.view.getBigInt64(window.offset) === 0n) return { records, ended: true }
-    const size = FRAME_BYTES + length + 1
-    if (length < SMALLEST_BODY || length > MAX_FIELD_BYTES) {
-      return { records, trouble: new DamagedFileError(offset + 8, 'the length of a record', String(length)) }
+    const offset = stream.position
+    const bodyLength = stream.view.getInt32(stream.offset + 8)
+    if (bodyLength === 0 && stream.view.getBigInt64(stream.offset) === 0n) return { records, ended: true }
+    const recordSize = FRAME_BYTES + bodyLength + 1
+    if (bodyLength < SMALLEST_BODY || bodyLength > MAX_FIELD_BYTES) {
+      return { records, trouble: new DamagedFileError(offset + 8, 'the length of a record', String(bodyLength)) }
     }
-    if (window.available < size) {
+    if (stream.available < recordSize) {
       if (records.length > 0) return { records }
-      if (!(await window.fill(size))) {
+      if (!(await stream.fill(recordSize))) {
         return {
           records,
-          trouble: new DamagedFileError(offset, `a record of ${size} bytes`, `${window.available} bytes`),
+          trouble: new DamagedFileError(offset, `a record of ${recordSize} bytes`, `${stream.available} bytes`),
         }
       }
     }
     try {
-      records.push({ offset, transaction: wholeRecord(window, length) })
+      records.push({ offset, transaction: wholeRecord(stream, bodyLength) })
     } catch (error) {
       if (error instanceof DamagedFileError) return { records, trouble: error }
       throw error
     }
-    window.take(size)
+    stream.take(recordSize)
   }
   return { records }
 }
 
 function wholeRecord({ bytes, view, offset: at, position: offset }: BufferedStreamReader, length: number): Transaction {
-  const start = at + FRAME_BYTES
-  const end = start + length
-  const mark = bytes[end]
+  const bodyStart = at + FRAME_BYTES
+  const bodyEnd = bodyStart + length
+  const mark = bytes[bodyEnd]
   if (mark !== END_OF_RECORD) {
     throw new DamagedFileError(offset + FRAME_BYTES + length, "0x42, the 'B' that ends a record", formatHex(mark ?? 0))
   }
-  const sum = adler32FromView(view, start, end)
-  if (view.getUint32(at) !== 0 || view.getUint32(at + 4) !== sum) {
+  const checksum = adler32FromView(view, bodyStart, bodyEnd)
+  if (view.getUint32(at) !== 0 || view.getUint32(at + 4) !== checksum) {
     throw new DamagedFileError(
       offset,
       `a record with checksum ${formatHex(view.getBigUint64(at))}`,
-      `one with ${formatHex(sum)}`,
+      `one with ${formatHex(checksum)}`,
     )
   }
-  return decodeTransaction(bytes, start, end, offset - at)
+  return decodeTransaction(bytes, bodyStart, bodyEnd, offset - at)
 }
 
 /**
@@ -145,7 +145,7 @@ function wholeRecord({ bytes, view, offset: at, position: offset }: BufferedStre
  * damaged.
  */
 async function endAt(
-  window: BufferedStreamReader,
+  stream: BufferedStreamReader,
   error: DamagedFileError,
   fallbackKind: 'torn' | 'no-header',
 ): Promise<LogEnd> {
@@ -154,25 +154,25 @@ async function endAt(
   // later.
   const isMarkerError = error.expected.startsWith('0x42')
   if (isMarkerError && saw === '0x0') return { kind: 'torn', offset, expected, saw }
-  const whole = await nextWholeRecord(window)
+  const whole = await nextWholeRecord(stream)
   if (!whole && !isMarkerError) return { kind: fallbackKind, offset, expected, saw }
-  const suffix = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
-  return { kind: 'damaged', offset, expected, saw: saw + suffix }
+  const recordsSuffix = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
+  return { kind: 'damaged', offset, expected, saw: saw + recordsSuffix }
 }
 
 /** Searches for the next record with a right checksum. */
-async function nextWholeRecord(window: BufferedStreamReader): Promise<{ offset: number; zxid: bigint } | undefined> {
+async function nextWholeRecord(stream: BufferedStreamReader): Promise<{ offset: number; zxid: bigint } | undefined> {
   const minBytes = FRAME_BYTES + SMALLEST_BODY + 2
-  while (window.available >= minBytes || (await window.fill(minBytes))) {
-    window.take(1)
-    const { bytes, offset } = window
+  while (stream.available >= minBytes || (await stream.fill(minBytes))) {
+    stream.take(1)
+    const { bytes, offset } = stream
     // The upper half of a checksum is 0, and no record has the checksum 0.
     if (bytes.readUInt32BE(offset) !== 0 || bytes.readUInt32BE(offset + 4) === 0) continue
     const length = bytes.readInt32BE(offset + 8)
-    if (length < SMALLEST_BODY || length > MAX_FIELD_BYTES || !(await window.fill(FRAME_BYTES + length + 1))) continue
+    if (length < SMALLEST_BODY || length > MAX_FIELD_BYTES || !(await stream.fill(FRAME_BYTES + length + 1))) continue
     try {
-      const transaction = wholeRecord(window, length)
-      return { offset: window.position, zxid: transaction.zxid }
+      const transaction = wholeRecord(stream, length)
+      return { offset: stream.position, zxid: transaction.zxid }
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
     }
@@ -180,17 +180,17 @@ async function nextWholeRecord(window: BufferedStreamReader): Promise<{ offset: 
   return undefined
 }
 
-async function zerosOrHole(window: BufferedStreamReader): Promise<LogEnd> {
-  const offset = window.position
+async function zerosOrHole(stream: BufferedStreamReader): Promise<LogEnd> {
+  const offset = stream.position
   let zeroCount = 0
-  while (await window.fill(1)) {
-    const chunk = window.bytes.subarray(window.offset)
+  while (await stream.fill(1)) {
+    const chunk = stream.bytes.subarray(stream.offset)
     if (!chunk.equals(Buffer.alloc(chunk.length))) {
       const pos = zeroCount + chunk.findIndex(byte => byte !== 0)
       return { kind: 'hole', offset, expected: 'a record, or zeros to the end', saw: `${pos} zeros, then other bytes` }
     }
     zeroCount += chunk.length
-    window.take(chunk.length)
+    stream.take(chunk.length)
   }
   return { kind: zeroCount < FRAME_BYTES ? 'bare-end' : 'padding', offset }
 }

@@ -66,66 +66,66 @@ const TYPE = {
 const DIGEST_BYTES = 12
 const TYPES_SINCE_35: ReadonlySet<number> = new Set([15, 16, 19, 20, 21])
 
-/** Decodes one transaction. `origin` is the file offset of `bytes[0]`. @throws DamagedFileError */
-export function decodeTransaction(bytes: Buffer, start: number, end: number, origin: number): Transaction {
-  const jute = new JuteReader(bytes, start, end, origin)
-  const session = jute.unsignedLong()
-  const cxid = jute.int()
-  const zxid = jute.unsignedLong()
-  const time = jute.time()
-  const typeAt = jute.offset
-  const type = jute.int()
-  const change = type === TYPE.closeSession ? closeSession(jute) : body(jute, type, typeAt)
-  const digest = jute.left === DIGEST_BYTES ? { version: jute.int(), tree: jute.unsignedLong() } : null
-  if (jute.left > 0)
-    throw new DamagedFileError(jute.offset, `the end of a record of type ${type}`, `${jute.left} more bytes`)
-  const since35 = digest !== null || TYPES_SINCE_35.has(type)
+/** Decodes one transaction. `fileOffset` is the file offset of `bytes[0]`. @throws DamagedFileError */
+export function decodeTransaction(bytes: Buffer, start: number, end: number, fileOffset: number): Transaction {
+  const reader = new JuteReader(bytes, start, end, fileOffset)
+  const session = reader.unsignedLong()
+  const cxid = reader.int()
+  const zxid = reader.unsignedLong()
+  const time = reader.time()
+  const typeOffset = reader.offset
+  const typeCode = reader.int()
+  const change = typeCode === TYPE.closeSession ? closeSession(reader) : body(reader, typeCode, typeOffset)
+  const digest = reader.left === DIGEST_BYTES ? { version: reader.int(), tree: reader.unsignedLong() } : null
+  if (reader.left > 0)
+    throw new DamagedFileError(reader.offset, `the end of a record of type ${typeCode}`, `${reader.left} more bytes`)
+  const since35 = digest !== null || TYPES_SINCE_35.has(typeCode)
   return { session, cxid, zxid, time, change, digest, since35 }
 }
 
-function body(jute: JuteReader, type: number, typeAt: number): TxnBody {
-  switch (type) {
+function body(reader: JuteReader, typeCode: number, typeOffset: number): TxnBody {
+  switch (typeCode) {
     case TYPE.create:
-      return create(jute)
+      return create(reader)
     case TYPE.create2:
-      return { ...create(jute), isCreate2: true }
+      return { ...create(reader), isCreate2: true }
     case TYPE.createContainer:
       return {
         kind: 'create',
-        path: jute.text(),
-        data: jute.span(),
-        acl: jute.acls(),
+        path: reader.text(),
+        data: reader.span(),
+        acl: reader.acls(),
         lifetime: { kind: 'container' },
-        parentCVersion: jute.int(),
+        parentCVersion: reader.int(),
       }
     case TYPE.createTtl: {
-      const path = jute.text()
-      const data = jute.span()
-      const acl = jute.acls()
-      const parentCVersion = jute.int()
-      return { kind: 'create', path, data, acl, lifetime: { kind: 'ttl', ttlMs: jute.long() }, parentCVersion }
+      const path = reader.text()
+      const data = reader.span()
+      const acl = reader.acls()
+      const parentCVersion = reader.int()
+      return { kind: 'create', path, data, acl, lifetime: { kind: 'ttl', ttlMs: reader.long() }, parentCVersion }
     }
     case TYPE.delete:
     case TYPE.deleteContainer:
-      return { kind: 'delete', path: jute.text() }
+      return { kind: 'delete', path: reader.text() }
     case TYPE.setData:
     case TYPE.reconfig:
-      return { kind: 'setData', path: jute.text(), data: jute.span(), version: jute.int() }
+      return { kind: 'setData', path: reader.text(), data: reader.span(), version: reader.int() }
     case TYPE.setAcl:
-      return { kind: 'setAcl', path: jute.text(), acl: jute.acls(), version: jute.int() }
+      return { kind: 'setAcl', path: reader.text(), acl: reader.acls(), version: reader.int() }
     case TYPE.createSession:
-      return { kind: 'createSession', timeoutMs: jute.int() }
+      return { kind: 'createSession', timeoutMs: reader.int() }
     case TYPE.multi:
-      return { kind: 'multi', changes: jute.vector(() => part(jute)) ?? [] }
+      return { kind: 'multi', changes: reader.vector(() => part(reader)) ?? [] }
     case TYPE.check:
-      jute.text()
-      jute.int()
+      reader.text()
+      reader.int()
       return { kind: 'check' }
     case TYPE.error:
-      jute.int()
+      reader.int()
       return { kind: 'error' }
     default:
-      throw new DamagedFileError(typeAt, 'a known type of transaction', String(type))
+      throw new DamagedFileError(typeOffset, 'a known type of transaction', String(typeCode))
   }
 }
 
@@ -133,24 +133,24 @@ function body(jute: JuteReader, type: number, typeAt: number): TxnBody {
  * One change of a multi: a type, and a buffer with the body. If the multi failed, the leader may
  * set the types to -1 and leave the bodies as they were.
  */
-function part(jute: JuteReader): TxnBody {
-  const typeAt = jute.offset
-  const type = jute.int()
-  const reader = jute.within()
-  if (type === TYPE.error) return { kind: 'error' }
-  const change = body(reader, type, typeAt)
+function part(multiReader: JuteReader): TxnBody {
+  const typeOffset = multiReader.offset
+  const typeCode = multiReader.int()
+  const reader = multiReader.within()
+  if (typeCode === TYPE.error) return { kind: 'error' }
+  const change = body(reader, typeCode, typeOffset)
   if (reader.left > 0)
-    throw new DamagedFileError(reader.offset, `the end of a change of type ${type}`, `${reader.left} more bytes`)
+    throw new DamagedFileError(reader.offset, `the end of a change of type ${typeCode}`, `${reader.left} more bytes`)
   return change
 }
 
-function create(jute: JuteReader): Extract<TxnBody, { kind: 'create' }> {
-  const path = jute.text()
-  const data = jute.span()
-  const acl = jute.acls()
-  const lifetime: ZnodeLifetime = { kind: jute.boolean() ? 'ephemeral' : 'persistent' }
+function create(reader: JuteReader): Extract<TxnBody, { kind: 'create' }> {
+  const path = reader.text()
+  const data = reader.span()
+  const acl = reader.acls()
+  const lifetime: ZnodeLifetime = { kind: reader.boolean() ? 'ephemeral' : 'persistent' }
   // Before 3.3.4 the parent's cversion was not written (CreateTxnV0).
-  const parentCVersion = jute.left === 0 || jute.left === DIGEST_BYTES ? -1 : jute.int()
+  const parentCVersion = reader.left === 0 || reader.left === DIGEST_BYTES ? -1 : reader.int()
   return { kind: 'create', path, data, acl, lifetime, parentCVersion }
 }
 
@@ -158,13 +158,13 @@ function create(jute: JuteReader): Extract<TxnBody, { kind: 'create' }> {
  * Decodes a closeSession transaction. 3.6 lists the deleted paths unless configured otherwise, and 3.4 does not; only
  * the record's length shows which it is.
  */
-function closeSession(jute: JuteReader): TxnBody {
-  const start = jute.pos
-  if (jute.left > 0) {
+function closeSession(reader: JuteReader): TxnBody {
+  const bodyStart = reader.pos
+  if (reader.left > 0) {
     try {
-      const paths = jute.vector(() => jute.text())
+      const paths = reader.vector(() => reader.text())
       if (
-        (jute.left === 0 || jute.left === DIGEST_BYTES) &&
+        (reader.left === 0 || reader.left === DIGEST_BYTES) &&
         (paths ?? []).every(path => path.bytes[path.start] === 0x2f && path.length > 0)
       ) {
         return { kind: 'closeSession', paths }
@@ -172,7 +172,7 @@ function closeSession(jute: JuteReader): TxnBody {
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
     }
-    jute.pos = start
+    reader.pos = bodyStart
   }
   return { kind: 'closeSession', paths: null }
 }

@@ -60,15 +60,15 @@ export class TreeDigest {
     this.#sum = 0
   }
 
-  #digestOfTree(path: Buffer, data: ByteSpan | null): number {
-    const pathCrc = crc32(path)
+  #digestOfTree(pathBytes: Buffer, data: ByteSpan | null): number {
+    const pathCrc = crc32(pathBytes)
     return crc32(this.#stat, data ? crc32(bytesOf(data), pathCrc) : pathCrc)
   }
 
   /** The digest with paths in UTF-8, followed by the digest for each encoding in `withoutUtf8`. */
   get sums(): readonly bigint[] {
-    const sum = this.#before + BigInt(this.#sum)
-    return [0n, ...this.#otherwise].map(delta => sum + delta)
+    const utf8Sum = this.#before + BigInt(this.#sum)
+    return [0n, ...this.#otherwise].map(encodingDelta => utf8Sum + encodingDelta)
   }
 }
 
@@ -82,19 +82,19 @@ export function computeTreeDigest({ znodes }: ZnodeTree): TreeDigest {
  * Checks the computed tree digest against the one that the server recorded.
  * @throws DamagedFileError unless a server with these znodes would have this digest, in any locale
  */
-export function assertTreeDigest(server: bigint, zxid: bigint, ...parts: readonly TreeDigest[]): void {
-  const sums = parts.map(part => part.sums)
-  const digests = [0, ...withoutUtf8.keys().map(index => index + 1)].map(index =>
+export function assertTreeDigest(serverDigest: bigint, zxid: bigint, ...partialDigests: readonly TreeDigest[]): void {
+  const sumsByPart = partialDigests.map(partialDigest => partialDigest.sums)
+  const possibleDigests = [0, ...withoutUtf8.keys().map(index => index + 1)].map(encodingIndex =>
     BigInt.asUintN(
       64,
-      sums.reduce((sum, part) => sum + (part[index] ?? 0n), 0n),
+      sumsByPart.reduce((sum, partSums) => sum + (partSums[encodingIndex] ?? 0n), 0n),
     ),
   )
-  if (!digests.includes(server))
+  if (!possibleDigests.includes(serverDigest))
     throw new DamagedFileError(
       0,
-      `a tree with digest ${formatHex(server)} at ${formatHex(zxid)}`,
-      formatHex(digests[0] ?? 0n),
+      `a tree with digest ${formatHex(serverDigest)} at ${formatHex(zxid)}`,
+      formatHex(possibleDigests[0] ?? 0n),
     )
 }
 

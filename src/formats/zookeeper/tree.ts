@@ -32,10 +32,10 @@ export const createEmptyTree = (): ZnodeTree => ({
 export function createInitialZookeeperTree(rules: '3.4' | '3.6'): ZnodeTree {
   const tree = createEmptyTree()
   const { znodes } = tree
-  const add = (path: string, children: number): ZnodeHandle => {
-    const bytes = Buffer.from(path)
-    const handle = znodes.add(new ByteSpan(bytes, 0, bytes.length), new ByteSpan(bytes, 0, 0), OPEN_ACL)
-    znodes.addChildren(handle, children)
+  const add = (path: string, childCount: number): ZnodeHandle => {
+    const pathBytes = Buffer.from(path)
+    const handle = znodes.add(new ByteSpan(pathBytes, 0, pathBytes.length), new ByteSpan(pathBytes, 0, 0), OPEN_ACL)
+    znodes.addChildren(handle, childCount)
     return handle
   }
   add('', 1)
@@ -48,8 +48,8 @@ export function createInitialZookeeperTree(rules: '3.4' | '3.6'): ZnodeTree {
 export function indexEphemeralOwner({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
   const owner = znodes.ephemeralOwner(handle)
   if (owner === 0n) return
-  const paths = ephemerals.get(owner)
-  if (paths) paths.add(znodes.key(handle))
+  const ownedPaths = ephemerals.get(owner)
+  if (ownedPaths) ownedPaths.add(znodes.key(handle))
   else ephemerals.set(owner, new Set([znodes.key(handle)]))
 }
 
@@ -57,32 +57,32 @@ export function indexEphemeralOwner({ znodes, ephemerals }: ZnodeTree, handle: Z
  * Removes a znode. When replaying over a fuzzy snapshot it may have children, which belong to a later znode with the
  * same path. They are removed too, since the log creates them again.
  */
-export function removeZnode(tree: ZnodeTree, handle: ZnodeHandle, parent: ZnodeHandle): void {
+export function removeZnode(tree: ZnodeTree, handle: ZnodeHandle, parentHandle: ZnodeHandle): void {
   if (tree.znodes.children(handle) > 0) removeBelow(tree, handle)
   takeOut(tree, handle)
-  if (parent !== 0) tree.znodes.addChildren(parent, -1)
+  if (parentHandle !== 0) tree.znodes.addChildren(parentHandle, -1)
 }
 
 function removeBelow(tree: ZnodeTree, handle: ZnodeHandle): void {
   const { znodes } = tree
-  const key = znodes.key(handle)
-  const prefix = Buffer.from(`${key}/`, 'latin1')
+  const parentKey = znodes.key(handle)
+  const prefix = Buffer.from(`${parentKey}/`, 'latin1')
   let childrenLeft = znodes.children(handle)
-  for (const candidate of znodes.handles()) {
-    const path = znodes.path(candidate)
-    if (!path.startsWith(prefix)) continue
-    if (path.lastSlash === path.start + prefix.length - 1) childrenLeft--
-    takeOut(tree, candidate)
+  for (const otherHandle of znodes.handles()) {
+    const otherPath = znodes.path(otherHandle)
+    if (!otherPath.startsWith(prefix)) continue
+    if (otherPath.lastSlash === otherPath.start + prefix.length - 1) childrenLeft--
+    takeOut(tree, otherHandle)
   }
-  if (childrenLeft > 0) tree.orphanedPath ??= key
+  if (childrenLeft > 0) tree.orphanedPath ??= parentKey
 }
 
 function takeOut({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
-  const owner = znodes.ephemeralOwner(handle)
-  if (owner !== 0n) {
-    const paths = ephemerals.get(owner)
-    paths?.delete(znodes.key(handle))
-    if (paths?.size === 0) ephemerals.delete(owner)
+  const ownerSession = znodes.ephemeralOwner(handle)
+  if (ownerSession !== 0n) {
+    const ownedPaths = ephemerals.get(ownerSession)
+    ownedPaths?.delete(znodes.key(handle))
+    if (ownedPaths?.size === 0) ephemerals.delete(ownerSession)
   }
   znodes.remove(handle)
 }
@@ -90,8 +90,8 @@ function takeOut({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
 export const getParentKey = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 0))
 
 /** Returns the owner as clients see it, without the marks of containers and TTL znodes (EphemeralType.java, 3.5.4). */
-export function getClientVisibleOwner(owner: bigint, rules: '3.4' | '3.6'): bigint {
-  if (rules === '3.4') return owner
+export function getClientVisibleOwner(owner: bigint, replayRules: '3.4' | '3.6'): bigint {
+  if (replayRules === '3.4') return owner
   return owner === CONTAINER_OWNER || owner >> 40n === TTL_MARK ? 0n : owner
 }
 

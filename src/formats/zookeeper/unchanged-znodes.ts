@@ -35,8 +35,8 @@ export class UnchangedZnodeStats {
   /** The key of the first znode whose ACL is missing from the snapshot's table. */
   withoutAcl: string | undefined
 
-  constructor(rules: ReplayRulesVersion) {
-    this.#rules = rules
+  constructor(replayRules: ReplayRulesVersion) {
+    this.#rules = replayRules
   }
 
   add(znode: SnapshotZnode, acls: AclTable): void {
@@ -58,11 +58,11 @@ export class UnchangedZnodeStats {
 
   /** Cuts the paths into ranges that take about `maxBytes` bytes each to hold. */
   cuts(maxBytes: number): string[] {
-    const samples = this.#samples.toSorted()
-    const ranges = Math.ceil(this.#bytes / maxBytes)
-    const cuts = Array.from({ length: Math.max(ranges - 1, 0) }, (_, index) =>
-      samples.at(Math.floor(((index + 1) * samples.length) / ranges)),
+    const sampledPaths = this.#samples.toSorted()
+    const rangeCount = Math.ceil(this.#bytes / maxBytes)
+    const boundaryPaths = Array.from({ length: Math.max(rangeCount - 1, 0) }, (_, index) =>
+      sampledPaths.at(Math.floor(((index + 1) * sampledPaths.length) / rangeCount)),
     )
-    return [...new Set(cuts.filter(cut => cut !== undefined))]
+    return [...new Set(boundaryPaths.filter(boundaryPath => boundaryPath !== undefined))]
   }
 }

@@ -24,10 +24,10 @@ const spoolFolders = { snapshot: 'snapshot', log: 'transactions' } as const
  */
 export async function unpackZookeeperFiles(archive: AsyncIterable<Uint8Array>, folder: string): Promise<UnpackedFiles> {
   await createFolders(folder)
-  for await (const entry of readTarEntries(archive)) {
-    const relativePath = entry.header.type === 'file' ? placeOf(entry.header.name) : undefined
-    if (relativePath === undefined) entry.resume()
-    else await writeNewFile(join(folder, relativePath), entry)
+  for await (const tarEntry of readTarEntries(archive)) {
+    const relativePath = tarEntry.header.type === 'file' ? placeOf(tarEntry.header.name) : undefined
+    if (relativePath === undefined) tarEntry.resume()
+    else await writeNewFile(join(folder, relativePath), tarEntry)
   }
   return listUnpackedFiles(folder)
 }
@@ -35,32 +35,32 @@ export async function unpackZookeeperFiles(archive: AsyncIterable<Uint8Array>, f
 /** Like `unpackZookeeperFiles`, for files that are already open. */
 export async function saveZookeeperFiles(files: ZookeeperDataFiles, folder: string): Promise<UnpackedFiles> {
   await createFolders(folder)
-  for (const name of files.names) {
-    const relativePath = placeOf(name)
-    if (relativePath !== undefined) await writeNewFile(join(folder, relativePath), files.open(name))
+  for (const fileName of files.names) {
+    const relativePath = placeOf(fileName)
+    if (relativePath !== undefined) await writeNewFile(join(folder, relativePath), files.open(fileName))
   }
   return listUnpackedFiles(folder)
 }
 
 async function createFolders(folder: string): Promise<void> {
-  for (const part of Object.values(spoolFolders))
-    await mkdir(join(folder, part, 'version-2'), { recursive: true, mode: 0o700 })
+  for (const subfolder of Object.values(spoolFolders))
+    await mkdir(join(folder, subfolder, 'version-2'), { recursive: true, mode: 0o700 })
 }
 
-const writeNewFile = (path: string, bytes: AsyncIterable<unknown>): Promise<void> =>
-  pipeline(bytes, createWriteStream(path, { mode: 0o600, flags: 'wx' }))
+const writeNewFile = (path: string, chunks: AsyncIterable<unknown>): Promise<void> =>
+  pipeline(chunks, createWriteStream(path, { mode: 0o600, flags: 'wx' }))
 
 async function listUnpackedFiles(folder: string): Promise<UnpackedFiles> {
   const { names, open } = await openFolderOrArchive(folder)
-  const sizes = await Promise.all(names.map(async name => ({ name, size: (await stat(join(folder, name))).size })))
+  const fileSizes = await Promise.all(names.map(async name => ({ name, size: (await stat(join(folder, name))).size })))
   return {
     names,
     open,
     folder,
-    bytes: sizes.reduce((sum, { size }) => sum + size, 0),
+    bytes: fileSizes.reduce((sum, { size }) => sum + size, 0),
     snapshotBytes: Math.max(
       0,
-      ...sizes.filter(({ name }) => basename(name).startsWith('snapshot.')).map(({ size }) => size),
+      ...fileSizes.filter(({ name }) => basename(name).startsWith('snapshot.')).map(({ size }) => size),
     ),
   }
 }
@@ -68,8 +68,8 @@ async function listUnpackedFiles(folder: string): Promise<UnpackedFiles> {
 /**
  * Returns the target path for a snapshot or log. Other names are skipped, so that no entry can be written elsewhere.
  */
-function placeOf(name: string): string | undefined {
-  const { snapshots, logs } = parseDataFileNames([name])
-  if (snapshots.length > 0) return join(spoolFolders.snapshot, 'version-2', basename(name))
-  return logs.length > 0 ? join(spoolFolders.log, 'version-2', basename(name)) : undefined
+function placeOf(fileName: string): string | undefined {
+  const { snapshots, logs } = parseDataFileNames([fileName])
+  if (snapshots.length > 0) return join(spoolFolders.snapshot, 'version-2', basename(fileName))
+  return logs.length > 0 ? join(spoolFolders.log, 'version-2', basename(fileName)) : undefined
 }

@@ -16,16 +16,16 @@ const END = Buffer.from([0, 0, 0, 1, 0x2f])
 
 export type ZnodeBatches = AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>
 
-/** Encodes a snapshot. `acls` must contain the ACL of every znode, and parents must come before their children. */
-export async function* encodeSnapshot(acls: AclIdTable, batches: ZnodeBatches): AsyncGenerator<Buffer> {
-  const chunks = new Chunks()
-  yield* chunks.take(head(acls))
+/** Encodes a snapshot. `aclIds` must contain the ACL of every znode, and parents must come before their children. */
+export async function* encodeSnapshot(aclIds: AclIdTable, batches: ZnodeBatches): AsyncGenerator<Buffer> {
+  const chunkWriter = new Chunks()
+  yield* chunkWriter.take(head(aclIds))
   for await (const batch of batches) {
-    for (const [key, znode] of batch) yield* chunks.take(encodeZnode(key, znode, acls))
+    for (const [key, znode] of batch) yield* chunkWriter.take(encodeZnode(key, znode, aclIds))
   }
-  yield* chunks.take(END)
-  yield* chunks.take(sealed(chunks.checksum()))
-  yield* chunks.rest()
+  yield* chunkWriter.take(END)
+  yield* chunkWriter.take(sealed(chunkWriter.checksum()))
+  yield* chunkWriter.rest()
 }
 
 /** Any time-out does for a session that is known only as the owner of znodes. */
@@ -44,21 +44,21 @@ export class SnapshotBuilder {
   }
 
   *encode(): Generator<Buffer> {
-    const chunks = new Chunks()
-    yield* chunks.take(head(this.#acls, [...this.#sessions]))
-    for (const { bytes } of this.#znodes.sort((a, b) => (a.order < b.order ? -1 : 1))) yield* chunks.take(bytes)
-    yield* chunks.take(END)
-    yield* chunks.take(sealed(chunks.checksum()))
-    yield* chunks.rest()
+    const chunkWriter = new Chunks()
+    yield* chunkWriter.take(head(this.#acls, [...this.#sessions]))
+    for (const { bytes } of this.#znodes.sort((a, b) => (a.order < b.order ? -1 : 1))) yield* chunkWriter.take(bytes)
+    yield* chunkWriter.take(END)
+    yield* chunkWriter.take(sealed(chunkWriter.checksum()))
+    yield* chunkWriter.rest()
   }
 }
 
 /** The tree of a new server (DataTree's constructor), byte for byte as ZooKeeper 3.4.14 writes it. */
 export function buildEmptySnapshot(): Buffer {
-  const acls = new AclIdTable()
-  const znodes = ['', '/zookeeper', '/zookeeper/quota'].map(path => encodeZnode(path, UNTOUCHED, acls))
-  const tree = Buffer.concat([head(acls), ...znodes, END])
-  return Buffer.concat([tree, sealed(adler32(tree, 0, tree.length, 1))])
+  const aclIds = new AclIdTable()
+  const encodedZnodes = ['', '/zookeeper', '/zookeeper/quota'].map(path => encodeZnode(path, UNTOUCHED, aclIds))
+  const unsealedBytes = Buffer.concat([head(aclIds), ...encodedZnodes, END])
+  return Buffer.concat([unsealedBytes, sealed(adler32(unsealedBytes, 0, unsealedBytes.length, 1))])
 }
 
 const UNTOUCHED: Znode = {
@@ -77,22 +77,22 @@ const UNTOUCHED: Znode = {
 }
 
 function sealed(checksum: number): Buffer {
-  const seal = Buffer.alloc(8)
-  seal.writeBigUInt64BE(BigInt(checksum))
-  return Buffer.concat([seal, END])
+  const checksumBytes = Buffer.alloc(8)
+  checksumBytes.writeBigUInt64BE(BigInt(checksum))
+  return Buffer.concat([checksumBytes, END])
 }
 
-function head(acls: AclIdTable, sessions: readonly bigint[] = []): Buffer {
+function head(aclIds: AclIdTable, sessionIds: readonly bigint[] = []): Buffer {
   const header = Buffer.alloc(FILE_HEADER_BYTES)
   header.writeInt32BE(SNAPSHOT_MAGIC)
   header.writeInt32BE(FORMAT_VERSION, 4)
   header.writeBigInt64BE(-1n, 8)
   return Buffer.concat([
     header,
-    int(sessions.length),
-    ...sessions.map(encodeSession),
-    int(acls.lists.length),
-    ...acls.lists.map((list, index) => encodeAcl(BigInt(index + 1), list)),
+    int(sessionIds.length),
+    ...sessionIds.map(encodeSession),
+    int(aclIds.lists.length),
+    ...aclIds.lists.map((aclEntries, index) => encodeAcl(BigInt(index + 1), aclEntries)),
   ])
 }
 
@@ -103,13 +103,13 @@ function encodeSession(id: bigint): Buffer {
   return bytes
 }
 
-function encodeAcl(id: bigint, list: readonly Acl[]): Buffer {
+function encodeAcl(id: bigint, aclEntries: readonly Acl[]): Buffer {
   const header = Buffer.alloc(12)
   header.writeBigInt64BE(id)
-  header.writeInt32BE(list.length, 8)
+  header.writeInt32BE(aclEntries.length, 8)
   return Buffer.concat([
     header,
-    ...list.flatMap(({ perms, scheme, id }) => [int(perms), ...string(scheme), ...string(id)]),
+    ...aclEntries.flatMap(({ perms, scheme, id }) => [int(perms), ...string(scheme), ...string(id)]),
   ])
 }
 
@@ -121,26 +121,26 @@ function int(value: number): Buffer {
 
 const string = (text: ByteString): readonly Buffer[] => [int(text.length), Buffer.from(text, 'latin1')]
 
-function encodeZnode(key: string, znode: Omit<Znode, 'children'>, acls: AclIdTable): Buffer {
+function encodeZnode(key: string, znode: Omit<Znode, 'children'>, aclIds: AclIdTable): Buffer {
   const { data, acl } = znode
   if (!acl) throw new Error(`${key || '/'} has no ACL`)
-  const dataAt = 4 + key.length
-  const statAt = dataAt + 4 + (data?.length ?? 0) + 8
-  const bytes = Buffer.allocUnsafe(statAt + PERSISTED_STAT_BYTES)
+  const dataOffset = 4 + key.length
+  const statOffset = dataOffset + 4 + (data?.length ?? 0) + 8
+  const bytes = Buffer.allocUnsafe(statOffset + PERSISTED_STAT_BYTES)
   bytes.writeInt32BE(key.length)
   bytes.write(key, 4, 'latin1')
-  bytes.writeInt32BE(data?.length ?? -1, dataAt)
-  data?.copy(bytes, dataAt + 4)
-  bytes.writeBigInt64BE(BigInt(acls.idOfShared(acl)), statAt - 8)
-  bytes.writeBigUInt64BE(znode.czxid, statAt)
-  bytes.writeBigUInt64BE(znode.mzxid, statAt + 8)
-  time(bytes, statAt + 16, znode.ctime)
-  time(bytes, statAt + 24, znode.mtime)
-  bytes.writeInt32BE(znode.version, statAt + 32)
-  bytes.writeInt32BE(znode.cversion, statAt + 36)
-  bytes.writeInt32BE(znode.aversion, statAt + 40)
-  bytes.writeBigUInt64BE(znode.ephemeralOwner, statAt + 44)
-  bytes.writeBigUInt64BE(znode.pzxid, statAt + 52)
+  bytes.writeInt32BE(data?.length ?? -1, dataOffset)
+  data?.copy(bytes, dataOffset + 4)
+  bytes.writeBigInt64BE(BigInt(aclIds.idOfShared(acl)), statOffset - 8)
+  bytes.writeBigUInt64BE(znode.czxid, statOffset)
+  bytes.writeBigUInt64BE(znode.mzxid, statOffset + 8)
+  time(bytes, statOffset + 16, znode.ctime)
+  time(bytes, statOffset + 24, znode.mtime)
+  bytes.writeInt32BE(znode.version, statOffset + 32)
+  bytes.writeInt32BE(znode.cversion, statOffset + 36)
+  bytes.writeInt32BE(znode.aversion, statOffset + 40)
+  bytes.writeBigUInt64BE(znode.ephemeralOwner, statOffset + 44)
+  bytes.writeBigUInt64BE(znode.pzxid, statOffset + 52)
   return bytes
 }
 

@@ -10,8 +10,8 @@ export const pathToByteString = (path: string): ByteString => Buffer.from(path, 
 
 /** Returns `/a` and `/a/b` for `/a/b/c`. The root is left out because it always exists. */
 export function listAncestors(path: ByteString): readonly ByteString[] {
-  const names = path.split('/').slice(1, -1)
-  return names.map((_, index) => `/${names.slice(0, index + 1).join('/')}`)
+  const parentSegments = path.split('/').slice(1, -1)
+  return parentSegments.map((_, index) => `/${parentSegments.slice(0, index + 1).join('/')}`)
 }
 
 export const isAtOrBelow = (path: ByteString, root: ByteString): boolean =>
@@ -20,7 +20,7 @@ export const isAtOrBelow = (path: ByteString, root: ByteString): boolean =>
 /** True if the path or one of its ancestors below the root is in the set. */
 export function isAtOrBelowAny(path: ByteString, roots: ReadonlySet<ByteString>): boolean {
   if (roots.size === 0) return false
-  for (let end = path.length; end > 0; end = path.lastIndexOf('/', end - 1))
-    if (roots.has(path.slice(0, end))) return true
+  for (let prefixEnd = path.length; prefixEnd > 0; prefixEnd = path.lastIndexOf('/', prefixEnd - 1))
+    if (roots.has(path.slice(0, prefixEnd))) return true
   return false
 }

@@ -31,7 +31,7 @@ export class LargestZnodeTracker {
    */
   apply(change: TxnBody): void {
     if (change.kind === 'multi' && !change.changes.some(({ kind }) => kind === 'error'))
-      for (const part of change.changes) this.apply(part)
+      for (const subChange of change.changes) this.apply(subChange)
     if (change.kind === 'delete') this.#sizes.delete(change.path.latin1())
     if (change.kind !== 'create' && change.kind !== 'setData') return
     const [key, dataBytes] = [change.path.latin1(), change.data?.length ?? 0]

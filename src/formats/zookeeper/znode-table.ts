@@ -69,16 +69,16 @@ export class ZnodeTable {
     return this.#handles
   }
 
-  find(bytes: Uint8Array, start: number, end: number): ZnodeHandle {
-    return this.#find(bytes, start, end, hashPath(bytes, start, end))
+  find(bytes: Uint8Array, pathStart: number, pathEnd: number): ZnodeHandle {
+    return this.#find(bytes, pathStart, pathEnd, hashPath(bytes, pathStart, pathEnd))
   }
 
-  #find(bytes: Uint8Array, start: number, end: number, hash: number): ZnodeHandle {
-    const index = this.#index
-    for (let slot = index.first(hash); ; slot = index.next(slot)) {
-      const handle = index.number(slot)
+  #find(bytes: Uint8Array, pathStart: number, pathEnd: number, pathHash: number): ZnodeHandle {
+    const pathIndex = this.#index
+    for (let slot = pathIndex.first(pathHash); ; slot = pathIndex.next(slot)) {
+      const handle = pathIndex.number(slot)
       if (handle === 0) return 0
-      if (index.hash(slot) === hash && this.#isAt(handle, bytes, start, end)) return handle
+      if (pathIndex.hash(slot) === pathHash && this.#isAt(handle, bytes, pathStart, pathEnd)) return handle
     }
   }
 
@@ -102,10 +102,10 @@ export class ZnodeTable {
    * counts.
    */
   addFound(znode: SnapshotZnode, acls: ReadonlyMap<bigint, readonly Acl[]>): ZnodeHandle {
-    const hash = hashPath(znode.bytes, znode.pathStart, znode.pathEnd)
-    const oldHandle = this.#find(znode.bytes, znode.pathStart, znode.pathEnd, hash)
+    const pathHash = hashPath(znode.bytes, znode.pathStart, znode.pathEnd)
+    const oldHandle = this.#find(znode.bytes, znode.pathStart, znode.pathEnd, pathHash)
     if (oldHandle !== 0) this.remove(oldHandle)
-    const handle = this.#new(znode.path, znode.dataSpan, hash)
+    const handle = this.#new(znode.path, znode.dataSpan, pathHash)
     const { bytes, start } = this.#at(handle)
     copy(znode.bytes, znode.statStart, znode.statStart + PERSISTED_STAT_BYTES, bytes, start)
     if (znode.isOpen) this.#set(handle, ACL_ID, OPEN_ACL_ID)
@@ -134,10 +134,10 @@ export class ZnodeTable {
   }
 
   data(handle: ZnodeHandle): ByteSpan | null {
-    const length = this.#get(handle, DATA_LENGTH)
-    if (length === -1) return null
+    const dataLength = this.#get(handle, DATA_LENGTH)
+    if (dataLength === -1) return null
     const { bytes, end } = this.path(handle)
-    return new ByteSpan(bytes, end, end + length)
+    return new ByteSpan(bytes, end, end + dataLength)
   }
 
   /** Returns the data's length, which is 0 for null data. */
@@ -152,11 +152,11 @@ export class ZnodeTable {
   }
 
   znode(handle: ZnodeHandle): Znode {
-    const stat = this.stat(handle)
-    const data = this.data(handle)
+    const statSpan = this.stat(handle)
+    const dataSpan = this.data(handle)
     return {
-      ...readPersistedStat(stat.bytes, stat.start),
-      data: data ? data.bytes.subarray(data.start, data.end) : null,
+      ...readPersistedStat(statSpan.bytes, statSpan.start),
+      data: dataSpan ? dataSpan.bytes.subarray(dataSpan.start, dataSpan.end) : null,
       acl: this.acl(handle),
       children: this.children(handle),
     }
@@ -189,8 +189,8 @@ export class ZnodeTable {
     return hasOwner ? this.#getLong(handle, STAT_FIELD_OFFSETS.ephemeralOwner) : 0n
   }
 
-  addChildren(handle: ZnodeHandle, children: number): void {
-    this.#set(handle, CHILDREN, this.children(handle) + children)
+  addChildren(handle: ZnodeHandle, childDelta: number): void {
+    this.#set(handle, CHILDREN, this.children(handle) + childDelta)
   }
 
   setCversion(handle: ZnodeHandle, cversion: number): void {
@@ -206,58 +206,58 @@ export class ZnodeTable {
     this.#set(handle, STAT_FIELD_OFFSETS.aversion, aversion)
   }
 
-  setCreated(handle: ZnodeHandle, zxid: bigint, time: number, ephemeralOwner: bigint): void {
-    for (const field of ZXIDS) this.#setLong(handle, field, zxid)
-    for (const field of TIMES) this.#setTime(handle, field, time)
+  setCreated(handle: ZnodeHandle, zxid: bigint, timeMs: number, ephemeralOwner: bigint): void {
+    for (const fieldOffset of ZXIDS) this.#setLong(handle, fieldOffset, zxid)
+    for (const fieldOffset of TIMES) this.#setTime(handle, fieldOffset, timeMs)
     if (ephemeralOwner !== 0n) this.#setLong(handle, STAT_FIELD_OFFSETS.ephemeralOwner, ephemeralOwner)
   }
 
-  /** Replaces the data. The stat changes only if `modification` is given. */
-  setData(handle: ZnodeHandle, data: ByteSpan | null, modification?: Modified): void {
-    const size = PATH + this.#get(handle, PATH_LENGTH) + (data?.length ?? 0)
+  /** Replaces the data. The stat changes only if `statUpdate` is given. */
+  setData(handle: ZnodeHandle, data: ByteSpan | null, statUpdate?: Modified): void {
+    const neededBytes = PATH + this.#get(handle, PATH_LENGTH) + (data?.length ?? 0)
     const capacity = this.#get(handle, CAPACITY)
-    if (size > capacity || size < capacity / 2) this.#move(handle, size)
+    if (neededBytes > capacity || neededBytes < capacity / 2) this.#move(handle, neededBytes)
     this.#set(handle, DATA_LENGTH, data ? data.length : -1)
     const { bytes, end } = this.path(handle)
     if (data) copy(data.bytes, data.start, data.end, bytes, end)
-    if (!modification) return
-    this.#setLong(handle, STAT_FIELD_OFFSETS.mzxid, modification.mzxid)
-    this.#setTime(handle, STAT_FIELD_OFFSETS.mtime, modification.mtime)
-    this.#set(handle, STAT_FIELD_OFFSETS.version, modification.version)
+    if (!statUpdate) return
+    this.#setLong(handle, STAT_FIELD_OFFSETS.mzxid, statUpdate.mzxid)
+    this.#setTime(handle, STAT_FIELD_OFFSETS.mtime, statUpdate.mtime)
+    this.#set(handle, STAT_FIELD_OFFSETS.version, statUpdate.version)
   }
 
-  #new(path: ByteSpan, data: ByteSpan | null, hash: number): ZnodeHandle {
+  #new(path: ByteSpan, data: ByteSpan | null, pathHash: number): ZnodeHandle {
     const handle = this.#freeHandles.pop() ?? this.#handles++
     if (handle >= this.#places.length) {
-      const oldPlaces = this.#places
-      this.#places = new Uint32Array(2 * oldPlaces.length)
-      this.#places.set(oldPlaces)
+      const oldAddresses = this.#places
+      this.#places = new Uint32Array(2 * oldAddresses.length)
+      this.#places.set(oldAddresses)
     }
-    const size = roundUpToSizeClass(PATH + path.length + (data?.length ?? 0))
-    this.#places[handle] = this.#arena.take(size)
+    const capacity = roundUpToSizeClass(PATH + path.length + (data?.length ?? 0))
+    this.#places[handle] = this.#arena.take(capacity)
     const { bytes, start } = this.#at(handle)
     this.#set(handle, CHILDREN, 0)
     this.#set(handle, PATH_LENGTH, path.length)
     this.#set(handle, DATA_LENGTH, data ? data.length : -1)
-    this.#set(handle, CAPACITY, size)
+    this.#set(handle, CAPACITY, capacity)
     copy(path.bytes, path.start, path.end, bytes, start + PATH)
     if (data) copy(data.bytes, data.start, data.end, bytes, start + PATH + path.length)
-    this.#index.add(handle, hash)
+    this.#index.add(handle, pathHash)
     return handle
   }
 
   /** Moves everything but the data to a piece of at least `minBytes` bytes. */
   #move(handle: ZnodeHandle, minBytes: number): void {
-    const size = roundUpToSizeClass(minBytes)
+    const newCapacity = roundUpToSizeClass(minBytes)
     const oldAddress = this.#places[handle] ?? 0
-    const capacity = this.#get(handle, CAPACITY)
+    const oldCapacity = this.#get(handle, CAPACITY)
     const { bytes, start } = this.#at(handle)
-    const end = this.path(handle).end
-    const address = this.#arena.take(size)
-    this.#places[handle] = address
-    bytes.copy(this.#at(handle).bytes, this.#arena.start(address), start, end)
-    this.#set(handle, CAPACITY, size)
-    this.#arena.release(oldAddress, capacity)
+    const pathEnd = this.path(handle).end
+    const newAddress = this.#arena.take(newCapacity)
+    this.#places[handle] = newAddress
+    bytes.copy(this.#at(handle).bytes, this.#arena.start(newAddress), start, pathEnd)
+    this.#set(handle, CAPACITY, newCapacity)
+    this.#arena.release(oldAddress, oldCapacity)
   }
 
   #idOf(acl: Znode['acl']): number {
@@ -271,11 +271,11 @@ export class ZnodeTable {
   }
 
   #isAt(handle: ZnodeHandle, bytes: Uint8Array, start: number, end: number): boolean {
-    const path = this.path(handle)
-    if (path.length !== end - start) return false
+    const storedPath = this.path(handle)
+    if (storedPath.length !== end - start) return false
     // Compare from the end, because sibling paths begin with the same bytes.
-    for (let pathIndex = path.end - 1, bytesIndex = end - 1; bytesIndex >= start; pathIndex--, bytesIndex--) {
-      if (path.bytes[pathIndex] !== bytes[bytesIndex]) return false
+    for (let pathIndex = storedPath.end - 1, bytesIndex = end - 1; bytesIndex >= start; pathIndex--, bytesIndex--) {
+      if (storedPath.bytes[pathIndex] !== bytes[bytesIndex]) return false
     }
     return true
   }
@@ -289,31 +289,31 @@ export class ZnodeTable {
     return this.#arena.block(this.#places[handle] ?? 0)
   }
 
-  #field(handle: ZnodeHandle, field: number): number {
-    return this.#arena.start(this.#places[handle] ?? 0) + field
+  #field(handle: ZnodeHandle, fieldOffset: number): number {
+    return this.#arena.start(this.#places[handle] ?? 0) + fieldOffset
   }
 
-  #get(handle: ZnodeHandle, field: number): number {
-    return this.#block(handle).view.getInt32(this.#field(handle, field))
+  #get(handle: ZnodeHandle, fieldOffset: number): number {
+    return this.#block(handle).view.getInt32(this.#field(handle, fieldOffset))
   }
 
-  #set(handle: ZnodeHandle, field: number, value: number): void {
-    this.#block(handle).view.setInt32(this.#field(handle, field), value)
+  #set(handle: ZnodeHandle, fieldOffset: number, value: number): void {
+    this.#block(handle).view.setInt32(this.#field(handle, fieldOffset), value)
   }
 
-  #getLong(handle: ZnodeHandle, field: number): bigint {
-    return this.#block(handle).view.getBigUint64(this.#field(handle, field))
+  #getLong(handle: ZnodeHandle, fieldOffset: number): bigint {
+    return this.#block(handle).view.getBigUint64(this.#field(handle, fieldOffset))
   }
 
-  #setLong(handle: ZnodeHandle, field: number, value: bigint): void {
-    this.#block(handle).view.setBigUint64(this.#field(handle, field), value)
+  #setLong(handle: ZnodeHandle, fieldOffset: number, value: bigint): void {
+    this.#block(handle).view.setBigUint64(this.#field(handle, fieldOffset), value)
   }
 
-  #setTime(handle: ZnodeHandle, field: number, ms: number): void {
-    const offset = this.#field(handle, field)
+  #setTime(handle: ZnodeHandle, fieldOffset: number, timeMs: number): void {
+    const offset = this.#field(handle, fieldOffset)
     const { view } = this.#block(handle)
-    view.setInt32(offset, Math.floor(ms / 0x1_0000_0000))
-    view.setInt32(offset + 4, ms % 0x1_0000_0000)
+    view.setInt32(offset, Math.floor(timeMs / 0x1_0000_0000))
+    view.setInt32(offset + 4, timeMs % 0x1_0000_0000)
   }
 }
 

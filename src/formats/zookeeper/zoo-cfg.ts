@@ -33,28 +33,28 @@ export interface ZooCfgServer {
 
 /** Parses the lines `server.N=HOST:2888:3888[|…][:observer][;[HOST:]2181]`, and sorts them by id. */
 export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer[] {
-  const groups = new Map(
+  const groupByServerId = new Map(
     [...settings].flatMap(([key, ids]) =>
       /^group\.\d{1,15}$/.test(key) ? ids.split(':').map(id => [Number(id), Number(key.slice('group.'.length))]) : [],
     ),
   )
   return [...settings]
     .filter(([key]) => /^server\.\d{1,15}$/.test(key))
-    .map(([key, value]): ZooCfgServer => {
-      const [peer = '', client = ''] = value.split(';')
-      const [, clientHost, clientPort] = /^(?:(.+):)?(\d+)$/.exec(client.trim()) ?? []
-      const role = /:(observer|participant)\b/i.test(peer) ? '' : ':participant'
-      const [, quorumPort = 0, electionPort = 0] = /^(?:\[[^\]]*\]|[^:]*):(\d+)(?::(\d+))?/.exec(peer) ?? []
+    .map(([key, serverText]): ZooCfgServer => {
+      const [peerText = '', clientAddress = ''] = serverText.split(';')
+      const [, clientHost, clientPort] = /^(?:(.+):)?(\d+)$/.exec(clientAddress.trim()) ?? []
+      const roleSuffix = /:(observer|participant)\b/i.test(peerText) ? '' : ':participant'
+      const [, quorumPort = 0, electionPort = 0] = /^(?:\[[^\]]*\]|[^:]*):(\d+)(?::(\d+))?/.exec(peerText) ?? []
       const id = Number(key.slice('server.'.length))
       const weight = Number(settings.get(`weight.${id}`) ?? 1)
       return {
-        line: `${key}=${peer.trim()}${role}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
+        line: `${key}=${peerText.trim()}${roleSuffix}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
         id,
-        host: normalizeHost(/^(\[[^\]]*\]|[^:]*)/.exec(peer)?.[0] ?? ''),
+        host: normalizeHost(/^(\[[^\]]*\]|[^:]*)/.exec(peerText)?.[0] ?? ''),
         quorumPort: Number(quorumPort),
         electionPort: Number(electionPort),
-        isObserver: /:observer\b/i.test(peer),
-        group: groups.get(id) ?? 0,
+        isObserver: /:observer\b/i.test(peerText),
+        group: groupByServerId.get(id) ?? 0,
         weight: Number.isSafeInteger(weight) ? weight : 1,
         clientHost: clientHost && normalizeHost(clientHost),
         clientPort: clientPort === undefined ? undefined : Number(clientPort),

@@ -11,13 +11,13 @@ import { findSymptoms } from './symptoms.ts'
 const appsLostRule: DiagnosisRule = {
   id: 'apps-lost',
   find({ masters, apps, backup }) {
-    const appCount = getQueryValueIfAnswered(apps)?.all
-    const backedUp = getQueryValueIfAnswered(backup)?.apps
-    if (!backedUp || appCount === undefined || appCount >= backedUp.count) return []
-    const says = `Marathon has ${appCount} of the ${backedUp.count} apps that it had in backup ${backedUp.backup}.`
-    const restore = shell`dcosctl restore ${backedUp.backup}`
-    const { cannotRestore = [] } = backedUp
-    if (appCount > 0 || cannotRestore.includes('path')) {
+    const liveAppCount = getQueryValueIfAnswered(apps)?.all
+    const backedUpApps = getQueryValueIfAnswered(backup)?.apps
+    if (!backedUpApps || liveAppCount === undefined || liveAppCount >= backedUpApps.count) return []
+    const says = `Marathon has ${liveAppCount} of the ${backedUpApps.count} apps that it had in backup ${backedUpApps.backup}.`
+    const restore = shell`dcosctl restore ${backedUpApps.backup}`
+    const { cannotRestore = [] } = backedUpApps
+    if (liveAppCount > 0 || cannotRestore.includes('path')) {
       if (!cannotRestore.includes('marathon'))
         return [
           { says, next: [suggest`unless it was meant to go, restore what is missing:  ${restore} --only marathon`] },
@@ -44,16 +44,16 @@ const tasksFailingRule: DiagnosisRule = {
   id: 'tasks-failing',
   find(evidence) {
     const { taskFailures = [], now, backup } = evidence
-    const newestBackup = getQueryValueIfAnswered(backup)?.newest?.backup
+    const newestBackupId = getQueryValueIfAnswered(backup)?.newest?.backup
     if (findSymptoms(evidence).size > 0) return []
     const recentFailures = taskFailures.filter(
       ({ time, message }) => message !== '' && now.getTime() - Date.parse(time) < maxTaskFailureAgeMs,
     )
-    return [...Map.groupBy(recentFailures, ({ message }) => message)].map(([message, group]) => {
-      const hosts = formatShortList([...new Set(group.map(({ host }) => host))])
+    return [...Map.groupBy(recentFailures, ({ message }) => message)].map(([failureMessage, sameFailures]) => {
+      const hostsText = formatShortList([...new Set(sameFailures.map(({ host }) => host))])
       return {
-        says: `The last task of ${formatShortList(group.map(({ app }) => app))} failed on ${hosts}: "${message}".`,
-        next: newestBackup ? [suggest`see whether the app was changed:  dcosctl apps diff ${newestBackup}`] : [],
+        says: `The last task of ${formatShortList(sameFailures.map(({ app }) => app))} failed on ${hostsText}: "${failureMessage}".`,
+        next: newestBackupId ? [suggest`see whether the app was changed:  dcosctl apps diff ${newestBackupId}`] : [],
       }
     })
   },
@@ -63,26 +63,26 @@ const appsUnhealthyRule: DiagnosisRule = {
   id: 'apps-unhealthy',
   find({ apps, backup }) {
     const { unhealthy = [], deploying } = getQueryValueIfAnswered(apps) ?? {}
-    const ids = unhealthy.filter(id => !deploying?.apps.includes(id))
-    if (ids.length === 0) return []
-    const newestBackup = getQueryValueIfAnswered(backup)?.newest?.backup
+    const unhealthyIds = unhealthy.filter(appId => !deploying?.apps.includes(appId))
+    if (unhealthyIds.length === 0) return []
+    const newestBackupId = getQueryValueIfAnswered(backup)?.newest?.backup
     const next = [
       suggest`see what they lack:  dcosctl check apps-healthy`,
-      ...(newestBackup ? [suggest`see what was changed, and when:  dcosctl backup diff ${newestBackup}`] : []),
+      ...(newestBackupId ? [suggest`see what was changed, and when:  dcosctl backup diff ${newestBackupId}`] : []),
     ]
-    return [{ says: `Instances of ${formatShortList(ids)} are missing or fail their health checks.`, next }]
+    return [{ says: `Instances of ${formatShortList(unhealthyIds)} are missing or fail their health checks.`, next }]
   },
 }
 
 export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
-    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: ids, why, lastGoodBackup: goodBackup }) => {
-      const unhealthyIds = ids.filter(app => getQueryValueIfAnswered(apps)?.unhealthy.includes(app))
+    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, lastGoodBackup: goodBackup }) => {
+      const unhealthyIds = appIds.filter(appId => getQueryValueIfAnswered(apps)?.unhealthy.includes(appId))
       const reason =
         why ?? (unhealthyIds.length > 0 && `instances of ${formatShortList(unhealthyIds)} are missing or unhealthy`)
       return {
-        says: `The deployment of ${formatShortList(ids)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${goodBackup ? ` The last backup before it is ${goodBackup}.` : ''}`,
+        says: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${goodBackup ? ` The last backup before it is ${goodBackup}.` : ''}`,
         next: [
           ...(goodBackup ? [suggest`see what was changed:  dcosctl apps diff ${goodBackup}`] : []),
           suggest`roll it back:  dcosctl apps cancel ${id}`,

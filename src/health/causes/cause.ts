@@ -86,7 +86,7 @@ export interface DiagnosisRule<E = ClusterEvidence> {
 export const listInspectedNodes = ({
   nodes,
 }: HostEvidence): readonly (NodeEvidenceWithClockOffset & { readonly node: NodeName })[] =>
-  [...nodes].flatMap(([node, answer]) => ('value' in answer ? [{ ...answer.value, node }] : []))
+  [...nodes].flatMap(([node, evidenceResult]) => ('value' in evidenceResult ? [{ ...evidenceResult.value, node }] : []))
 
 const services = {
   zookeeper: ['zookeeper', 'ZooKeeper'],
@@ -116,8 +116,8 @@ export const findUnhealthyUnits = (evidence: HostEvidence, symptoms: ReadonlySet
   )
 
 export function mayRunHaveStopped({ run }: HostEvidence, node: NodeName): boolean {
-  const nodes = run?.paused?.mayHaveStopped ?? []
-  return nodes === 'all' || nodes.includes(node)
+  const stoppedNodes = run?.paused?.mayHaveStopped ?? []
+  return stoppedNodes === 'all' || stoppedNodes.includes(node)
 }
 
 /** True if ZooKeeper is known to have a quorum. Without one, a server neither leads nor follows. */
@@ -131,10 +131,10 @@ export const hasZookeeperQuorum = ({ masters }: HostEvidence): boolean =>
 export const isDcosUnit = ({ unit }: SystemdUnitDiagnostics): boolean => unit?.startsWith(dcosUnitPrefix) ?? false
 
 /** @param actionText the words before the command */
-export function suggestRestart(actionText: string, failure: UnhealthyUnit): Suggestion {
-  const { node, service, unit } = failure
+export function suggestRestart(actionText: string, failedUnit: UnhealthyUnit): Suggestion {
+  const { node, service, unit } = failedUnit
   if (unit === undefined) return `${actionText} on ${node}, the way it was started there`
-  return isDcosUnit(failure)
+  return isDcosUnit(failedUnit)
     ? suggest`${actionText}:  dcosctl node restart ${node} --service ${services[service][0]}`
     : suggest`${actionText}:  ${buildSudoExecCommand([node], shell`systemctl restart --no-block ${unit}`)}`
 }

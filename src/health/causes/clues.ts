@@ -64,26 +64,26 @@ export function addChangesToCauses(
     Number(cause?.nodes.includes(node)) + Number(sickNodes.includes(node))
   const nodeChanges = comparisons
     .toSorted((a, b) => isOwn(b) - isOwn(a))
-    .flatMap(({ changes, ...origin }) => changes.map(change => ({ ...origin, change })))
+    .flatMap(({ changes, ...comparison }) => changes.map(change => ({ ...comparison, change })))
     .filter(
       ({ change, ...origin }) => !change.isExpected && (isOwn(origin) || ['firewall', 'network'].includes(change.kind)),
     )
   const groups = [...Map.groupBy(nodeChanges, ({ change, peer }) => describeFactChange(change, peer ?? undefined))]
-  const entries = groups.map(([text, group]) => {
-    const nodes = group.map(({ node }) => node).toSorted(compareNamesNaturally)
-    const [firstChange] = group
+  const entries = groups.map(([changeText, sameChanges]) => {
+    const nodes = sameChanges.map(({ node }) => node).toSorted(compareNamesNaturally)
+    const [firstChange] = sameChanges
     const sinceText = firstChange?.peer === null ? `, since ${formatUtcMinute(firstChange.at)}` : ''
     return {
       nodes,
-      line: `${formatFullList(nodes)}${sinceText}: ${text}`,
+      line: `${formatFullList(nodes)}${sinceText}: ${changeText}`,
       removal: firstChange && buildFirewallRuleRemoval(firstChange.change),
     }
   })
-  let lines = 0
+  let usedLineCount = 0
   const shown = entries.filter(({ line }) => {
-    const height = wrapChange(line).length
-    if (lines + height > maxLines) return false
-    lines += height
+    const wrappedLineCount = wrapChange(line).length
+    if (usedLineCount + wrappedLineCount > maxLines) return false
+    usedLineCount += wrappedLineCount
     return true
   })
   const node = nodeChanges[0]?.node
@@ -95,7 +95,7 @@ export function addChangesToCauses(
   )
   const diffHint = shown.length < entries.length ? [suggest`see all that has changed:  dcosctl node diff ${node}`] : []
   const extended = { ...cause, changes: shown.map(({ line }) => line), next: [...removals, ...cause.next, ...diffHint] }
-  return causes.map(candidate => (candidate === cause ? extended : candidate))
+  return causes.map(listedCause => (listedCause === cause ? extended : listedCause))
 }
 
 const vagueCauseIds: readonly string[] = [
@@ -122,11 +122,11 @@ export async function findRecentErrors(
 ): Promise<readonly string[]> {
   const [sickNode] = findVagueCause(causes)?.nodes ?? []
   if (sickNode === undefined) return []
-  const address = ctx.nodes.get(sickNode)?.address ?? ''
-  const peers = isIpv4Address(address) ? liveMasters.filter(node => node !== sickNode) : []
+  const sickNodeAddress = ctx.nodes.get(sickNode)?.address ?? ''
+  const otherMasters = isIpv4Address(sickNodeAddress) ? liveMasters.filter(master => master !== sickNode) : []
   const [ownErrors = [], ...peerErrors] = await Promise.all([
     fetchRecentErrors(ctx, sickNode, []),
-    ...peers.map(node => fetchRecentErrors(ctx, node, [address])),
+    ...otherMasters.map(master => fetchRecentErrors(ctx, master, [sickNodeAddress])),
   ])
   const topPeerErrors = peerErrors.flatMap(errors => errors.slice(0, 1)).toSorted((a, b) => b.count - a.count)
   return [...topPeerErrors.slice(0, 1), ...ownErrors]
@@ -154,6 +154,6 @@ export function addRecentErrorsToCauses(
   causes: readonly DiagnosedCause[],
   recentErrors: readonly string[],
 ): readonly DiagnosedCause[] {
-  const cause = recentErrors.length > 0 && findVagueCause(causes)
-  return causes.map(candidate => (candidate === cause ? { ...candidate, recentErrors } : candidate))
+  const vagueCause = recentErrors.length > 0 && findVagueCause(causes)
+  return causes.map(listedCause => (listedCause === vagueCause ? { ...listedCause, recentErrors } : listedCause))
 }

@@ -30,7 +30,7 @@ export async function collectNodeEvidence(
 ): Promise<NodeEvidenceWithClockOffset> {
   await ctx.hosts.host(node)
   const skipsServices = await Promise.race([areServicesHealthy, pause(maxAnswerDelayMs, false, { ref: false })])
-  const queriedAt = Date.now() / 1000
+  const queriedAtSeconds = Date.now() / 1000
   const script = buildNodeDiagnosticsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node), skipsServices)
   const output = await runAsRootOnNode(ctx, node, script, {
     purpose: 'looking for causes',
@@ -38,11 +38,11 @@ export async function collectNodeEvidence(
     timeoutMs: 30_000,
     maxBytes: 4 * 1024 * 1024,
   })
-  const answeredAt = Date.now() / 1000
+  const answeredAtSeconds = Date.now() / 1000
   const diagnostics = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
   return diagnostics.now === undefined
     ? diagnostics
-    : { ...diagnostics, clockSkew: [diagnostics.now - answeredAt, diagnostics.now + 1 - queriedAt] }
+    : { ...diagnostics, clockSkew: [diagnostics.now - answeredAtSeconds, diagnostics.now + 1 - queriedAtSeconds] }
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */
@@ -59,9 +59,9 @@ export async function getRedactor(ctx: ClusterContext): Promise<(text: string) =
 /** Asks Marathon only if an app is unhealthy. */
 export async function collectTaskFailures(
   ctx: ClusterContext,
-  apps: AppsSummary | undefined,
+  appsSummary: AppsSummary | undefined,
 ): Promise<readonly TaskFailure[]> {
-  if (!apps?.unhealthy.length) return []
+  if (!appsSummary?.unhealthy.length) return []
   const failures = await fetchLastTaskFailures((await findMarathonLeader(ctx)).marathon)
   if (failures.length === 0) return []
   const redact = await getRedactor(ctx)
@@ -77,8 +77,8 @@ const maxNodes = 50
 export async function collectAgentEvidence(
   ctx: ClusterContext,
   agents: AgentsSummary | undefined,
-  apps: AppsSummary | undefined,
-  failures: readonly TaskFailure[] = [],
+  appsSummary: AppsSummary | undefined,
+  taskFailures: readonly TaskFailure[] = [],
 ): Promise<readonly (readonly [NodeName, QueryResult<NodeEvidenceWithClockOffset>])[]> {
   if (!agents) return []
   const lost = agents.unreachable.flatMap(({ host, deactivated }) => ('node' in host && !deactivated ? [host] : []))
@@ -89,12 +89,12 @@ export async function collectAgentEvidence(
     ...lost.map(({ node }) => node),
     ...(await findAgentsLowOnSpace(ctx)),
   ]
-  const hasAilingApps = (apps?.unhealthy.length ?? 0) > 0
+  const hasAilingApps = (appsSummary?.unhealthy.length ?? 0) > 0
   if (suspects.length === 0 && !hasAilingApps) return []
 
   ctx.addAgents(lost.map(({ node: name, address }) => ({ name, address })))
   const listedAgents = (await discoverAgents(ctx)).filter(agent => !isAgentDeactivated(agent))
-  const failedOn = new Set(failures.map(({ agentId }) => agentId))
+  const failedOn = new Set(taskFailures.map(({ agentId }) => agentId))
   const agentNames = [...listedAgents.filter(({ id }) => failedOn.has(id)), ...listedAgents].map(({ name }) => name)
   const namesInUse = new Set([...agentNames, ...missing, ...lost.map(({ node }) => node)])
   const chosen = [...new Set([...suspects, ...agentNames])].filter(name => namesInUse.has(name) && ctx.nodes.has(name))
@@ -108,8 +108,8 @@ const lowSpaceBytes = 1024 ** 3
 /** Returns agents whose disk was full when this command logged in, or nearly full in the last recorded usage. */
 async function findAgentsLowOnSpace({ file, atLogin }: ClusterContext): Promise<readonly NodeName[]> {
   const lastReading = (await freeSpaceHistoryFile.read(process.env, file.cluster.name)).at(-1)
-  const lowSpaceNodes = Object.entries(lastReading?.free ?? {}).flatMap(([disk, freeBytes]) => {
-    const [node = '', mount = ''] = disk.split(' ')
+  const lowSpaceNodes = Object.entries(lastReading?.free ?? {}).flatMap(([nodeAndMount, freeBytes]) => {
+    const [node = '', mount = ''] = nodeAndMount.split(' ')
     return freeBytes < lowSpaceBytes && /^\/($|var)/.test(mount) ? [node] : []
   })
   const fullNodes = [...(atLogin ?? [])].flatMap(([node, { status }]) => (status.hasFullDisk ? [node] : []))

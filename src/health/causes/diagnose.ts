@@ -56,16 +56,16 @@ const createUnexplainedSymptomsRule = (
 ): DiagnosisRule<HostEvidence> => ({
   id: unexplainedCauseId,
   find(evidence, openSymptoms) {
-    const suggestions = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
+    const checkRemedies = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
       remedy && !pointsToOverview(remedy) ? [remedy] : [],
     )
     const symptoms = [...findSymptoms(evidence)].filter(([symptom, message]) => openSymptoms.has(symptom) && message)
-    return [...Map.groupBy(symptoms, ([, message = '']) => message)].map(([says, group]) => {
-      const symptoms = group.map(([symptom]) => symptom)
+    return [...Map.groupBy(symptoms, ([, symptomText = '']) => symptomText)].map(([says, sameTextEntries]) => {
+      const symptoms = sameTextEntries.map(([symptom]) => symptom)
       const nodes = [...new Set(symptoms.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
         evidence.nodes.has(node),
       )
-      const next = suggestions.length > 0 ? suggestions : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
+      const next = checkRemedies.length > 0 ? checkRemedies : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
       return { says, nodes, next, explains: symptoms }
     })
   },
@@ -78,8 +78,8 @@ const unexplainedSymptomsRule = createUnexplainedSymptomsRule(({ nodes }) =>
 /** `dcosctl support` is only for DC/OS. This names one member's log, since each may have another unit. */
 const unexplainedOnMembersRule = createUnexplainedSymptomsRule((evidence, nodes) => {
   const member = listInspectedNodes(evidence).find(({ node }) => nodes.includes(node))
-  const unit = member?.units.find(({ service }) => service === 'zookeeper')
-  return member && unit && suggestReadingLog(unit, [member.node])
+  const zookeeperUnit = member?.units.find(({ service }) => service === 'zookeeper')
+  return member && zookeeperUnit && suggestReadingLog(zookeeperUnit, [member.node])
 })
 
 const rulesWithoutRun: readonly DiagnosisRule[] = [
@@ -115,11 +115,11 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
   const openSymptoms = new Set(findSymptoms(evidence).keys())
   const explain = (symptoms: readonly Symptom[]): readonly Symptom[] => {
     const directSymptoms = symptoms.filter(symptom => openSymptoms.has(symptom))
-    const allSymptoms = new Set([
+    const explainedSymptoms = new Set([
       ...directSymptoms,
       ...directSymptoms.flatMap(symptom => findDependentSymptoms(symptom, evidence)),
     ])
-    return [...allSymptoms].filter(symptom => openSymptoms.delete(symptom))
+    return [...explainedSymptoms].filter(symptom => openSymptoms.delete(symptom))
   }
   const apply = (rules: readonly DiagnosisRule<E>[]): readonly DiagnosedCause[] =>
     rules.flatMap(({ id, find }) =>
@@ -138,13 +138,13 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
     const ofHosts = apply(baseRules)
     if (!run) return ofHosts
     if (!run.paused) return [...toDiagnosedCauses(activeRunCauseId, [run]), ...ofHosts]
-    const isOnPurpose = ({ state, node }: UnhealthyUnit) => state === 'stopped' && mayRunHaveStopped(evidence, node)
-    const stoppedUnits = findUnhealthyUnits(evidence, openSymptoms).filter(isOnPurpose)
+    const isStoppedByRun = ({ state, node }: UnhealthyUnit) => state === 'stopped' && mayRunHaveStopped(evidence, node)
+    const stoppedUnits = findUnhealthyUnits(evidence, openSymptoms).filter(isStoppedByRun)
     explain(stoppedUnits.map(({ symptom }) => symptom))
     // What explains no symptom may be just what the run is repairing, such as lost data.
     const causes = [...ofHosts, ...apply(ifPaused).filter(cause => cause.explains.length > 0 || explainsFailure(cause))]
-    const suggestions = causes.some(explainsFailure) ? run.paused.nextAfterCause : run.next
-    return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ says: run.says, next: suggestions }])]
+    const runSuggestions = causes.some(explainsFailure) ? run.paused.nextAfterCause : run.next
+    return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ says: run.says, next: runSuggestions }])]
   }
 
   const addFailedChecks = (causes: readonly DiagnosedCause[]): readonly DiagnosedCause[] => [
@@ -160,7 +160,7 @@ export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCa
   const causes = addFailedChecks(apply(rulesWithoutRun))
   // Don't suggest a backup of a damaged cluster: it would become the newest one and contain the damage.
   const mayBackUp =
-    !hasSymptoms && !causes.some(({ id }) => [mixedMasterVersionsRule, ...dataLossRules].some(row => row.id === id))
+    !hasSymptoms && !causes.some(({ id }) => [mixedMasterVersionsRule, ...dataLossRules].some(rule => rule.id === id))
   return [...causes, ...apply(mayBackUp ? backupCauseRules : [backupLostRule])]
 }
 
@@ -186,5 +186,5 @@ export const toDiagnosedCauses = (id: string, causes: readonly CauseFoundByRule[
  */
 const toSentence = (text: string): string =>
   text
-    .replace(/^(the|no|none|nothing)\b/, word => word.charAt(0).toUpperCase() + word.slice(1))
+    .replace(/^(the|no|none|nothing)\b/, firstWord => firstWord.charAt(0).toUpperCase() + firstWord.slice(1))
     .replace(/(?<![.?])$/, '.')

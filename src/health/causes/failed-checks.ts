@@ -19,13 +19,13 @@ const detectedByCheck: Readonly<Record<string, readonly string[]>> = {
   'zookeeper-same-data': [zookeeperMembersDisagreeRule.id],
 }
 
-export const isDiagnosedCheck = (id: string): boolean => Object.hasOwn(detectedByCheck, id)
+export const isDiagnosedCheck = (checkId: string): boolean => Object.hasOwn(detectedByCheck, checkId)
 
-export function findCauseOfCheck(id: string, causes: readonly DiagnosedCause[]): DiagnosedCause | undefined {
-  const causeIds = detectedByCheck[id] ?? []
+export function findCauseOfCheck(checkId: string, causes: readonly DiagnosedCause[]): DiagnosedCause | undefined {
+  const detectedKinds = detectedByCheck[checkId] ?? []
   return (
-    causes.find(cause => causeIds.includes(cause.id)) ??
-    causes.find(({ explains }) => explains.some(symptom => causeIds.includes(symptom.replace(/:.*/, ''))))
+    causes.find(cause => detectedKinds.includes(cause.id)) ??
+    causes.find(({ explains }) => explains.some(symptom => detectedKinds.includes(symptom.replace(/:.*/, ''))))
   )
 }
 

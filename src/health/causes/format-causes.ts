@@ -17,10 +17,10 @@ export const listClues = (causes: readonly DiagnosedCause[]): readonly (readonly
   Object.entries({
     'Changes that may or may not be the cause:': causes.flatMap(({ changes = [] }) => changes),
     'Recent errors in the logs:': causes.flatMap(({ recentErrors = [] }) => recentErrors),
-  }).filter(([, lines]) => lines.length > 0)
+  }).filter(([, clueLines]) => clueLines.length > 0)
 
-export const wrapChange = (change: string, columns = defaultWrapColumns): readonly string[] =>
-  wrapText(`  ${change}`, columns, '    ')
+export const wrapChange = (changeText: string, columns = defaultWrapColumns): readonly string[] =>
+  wrapText(`  ${changeText}`, columns, '    ')
 
 /** Nodes with the same cause share a sentence. */
 function toSentences(causes: readonly DiagnosedCause[]): readonly string[] {
@@ -31,10 +31,10 @@ function toSentences(causes: readonly DiagnosedCause[]): readonly string[] {
 export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonly string[] =>
   groupByKind(causes)
     .map(toSentences)
-    .flatMap(group => [
-      ...group.slice(0, maxShownPerKind),
-      ...(group.length > maxShownPerKind
-        ? [`And ${group.length - maxShownPerKind} more like that; --json lists them.`]
+    .flatMap(kindSentences => [
+      ...kindSentences.slice(0, maxShownPerKind),
+      ...(kindSentences.length > maxShownPerKind
+        ? [`And ${kindSentences.length - maxShownPerKind} more like that; --json lists them.`]
         : []),
     ])
 
@@ -43,27 +43,27 @@ export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonl
  * a node, it adds the suggestion to run `dcosctl status` again, unless a run is to be resumed, which checks by itself.
  */
 export function listSuggestedCommandsForCauses(causes: readonly DiagnosedCause[]): readonly Suggestion[] {
-  const allSuggestions = groupByKind(causes).flatMap(group =>
-    group.slice(0, maxShownPerKind).flatMap(cause => cause.next),
+  const allSuggestions = groupByKind(causes).flatMap(sameKindCauses =>
+    sameKindCauses.slice(0, maxShownPerKind).flatMap(cause => cause.next),
   )
   const suggestions = uniqueSuggestions(allSuggestions).filter(suggestion => !pointsToCheck(suggestion))
-  const leadsOn = pointsToOverview(suggestions.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
-  const isOnNodes = causes.some(({ nodes, next }) => nodes.length > 0 && next.length > 0)
-  return isOnNodes && !leadsOn ? [...suggestions, suggest`then look again:  dcosctl status`] : suggestions
+  const hasFollowUp = pointsToOverview(suggestions.at(-1) ?? '') || causes.at(-1)?.id === activeRunCauseId
+  const hasNodeFix = causes.some(({ nodes, next }) => nodes.length > 0 && next.length > 0)
+  return hasNodeFix && !hasFollowUp ? [...suggestions, suggest`then look again:  dcosctl status`] : suggestions
 }
 
 /** Returns the causes and their clues as wrapped lines. */
 export function formatCauseLines(causes: readonly DiagnosedCause[], columns = defaultWrapColumns): readonly string[] {
-  const wrapCauses = (subset: readonly DiagnosedCause[]) =>
-    formatCauseSentences(subset).flatMap(message => wrapText(message, columns, '  '))
-  const clues = listClues(causes).flatMap(([heading, lines]) => [
-    heading,
-    ...lines.flatMap(line => wrapChange(line, columns)),
+  const wrapCauses = (causesToWrap: readonly DiagnosedCause[]) =>
+    formatCauseSentences(causesToWrap).flatMap(sentence => wrapText(sentence, columns, '  '))
+  const clueLines = listClues(causes).flatMap(([clueHeading, clueTexts]) => [
+    clueHeading,
+    ...clueTexts.flatMap(clueText => wrapChange(clueText, columns)),
   ])
   // The clues follow their own cause, so that further causes don't push them off the screen.
   const { id } = causes.findLast(({ changes, recentErrors }) => changes?.length || recentErrors?.length) ?? {}
-  const end = causes.findLastIndex(cause => cause.id === id) + 1
-  return [...wrapCauses(causes.slice(0, end)), ...clues, ...wrapCauses(causes.slice(end))]
+  const clueInsertIndex = causes.findLastIndex(cause => cause.id === id) + 1
+  return [...wrapCauses(causes.slice(0, clueInsertIndex)), ...clueLines, ...wrapCauses(causes.slice(clueInsertIndex))]
 }
 
 /** Returns the causes as wrapped lines for the top of a page, followed by an empty line. */

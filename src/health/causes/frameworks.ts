@@ -20,13 +20,13 @@ const frameworkDisconnected: DiagnosisRule = {
       const next = [suggest`read its log:  ${buildNodeLogsCommand('marathon', marathonLeader)} --since 5m`]
       return openSymptoms.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
     }
-    const names = otherFrameworks
+    const disconnectedNames = otherFrameworks
       .filter(({ canLaunch, runningTasks, name }) => !canLaunch && (runningTasks > 0 || name === 'metronome'))
       .map(({ name }) => sanitizeName(name))
-    if (names.length === 0) return []
+    if (disconnectedNames.length === 0) return []
     return [
       {
-        says: `Mesos has lost the scheduler of ${formatShortList(names)}. Its tasks keep running, but none is replaced.`,
+        says: `Mesos has lost the scheduler of ${formatShortList(disconnectedNames)}. Its tasks keep running, but none is replaced.`,
         next: [suggest`see its state; if it was removed, clean up after it:  dcosctl frameworks list`],
       },
     ]
@@ -43,16 +43,16 @@ const ghostTasks: DiagnosisRule = {
   id: 'tasks-missing',
   find(evidence) {
     const { apps, frameworks } = evidence
-    const count = countGhostTasks(getQueryValueIfAnswered(apps), frameworks)
+    const ghostTaskCount = countGhostTasks(getQueryValueIfAnswered(apps), frameworks)
     // After a change of leader, Mesos does not know the tasks of agents that have not returned yet.
-    if (!frameworks || count === 0 || findSymptoms(evidence).size > 0) return []
-    const node = frameworks.marathonLeader
+    if (!frameworks || ghostTaskCount === 0 || findSymptoms(evidence).size > 0) return []
+    const leaderNode = frameworks.marathonLeader
     return [
       {
-        nodes: [node],
-        says: `Marathon counts ${formatCount(count, 'running task')} that Mesos does not have, and so replaces none of them.`,
+        nodes: [leaderNode],
+        says: `Marathon counts ${formatCount(ghostTaskCount, 'running task')} that Mesos does not have, and so replaces none of them.`,
         next: [
-          suggest`if that lasts, restart it, so that it asks Mesos again:  dcosctl node restart ${node} --reason '…'`,
+          suggest`if that lasts, restart it, so that it asks Mesos again:  dcosctl node restart ${leaderNode} --reason '…'`,
         ],
       },
     ]

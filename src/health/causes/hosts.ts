@@ -29,14 +29,14 @@ const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
     )
     if (fullDisks.length === 0) return []
     const nodes = [...new Set(fullDisks.map(({ node }) => node))]
-    const foreignNotes = fullDisks.flatMap(({ node, foreignFiles }) => {
+    const foreignFileNotes = fullDisks.flatMap(({ node, foreignFiles }) => {
       const files = foreignFiles.map(({ path, bytes, owner }) => `${basename(path)} (${formatBytes(bytes)}, ${owner})`)
       return files.length > 0 ? [` Not ZooKeeper's on ${node}: ${formatShortList(files)}.`] : []
     })
     return [
       {
         nodes,
-        says: `ZooKeeper's disk is full on ${formatFullList(nodes)}.${foreignNotes.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
+        says: `ZooKeeper's disk is full on ${formatFullList(nodes)}.${foreignFileNotes.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
         next: fullDisks.map(suggestFreeingSpace),
         explains: nodes.map((node): Symptom => `zookeeper:${node}`),
       },
@@ -48,14 +48,14 @@ function suggestFreeingSpace(
   disk: FullDisk & Pick<NodeDiagnostics, 'rootFreeBytes' | 'units'> & { readonly node: string },
 ): Suggestion {
   const { node, rootFreeBytes, mount, foreignFiles, units } = disk
-  const bytes = foreignFiles.reduce((sum, file) => sum + file.bytes, 0)
+  const foreignBytes = foreignFiles.reduce((sum, foreignFile) => sum + foreignFile.bytes, 0)
   if (foreignFiles.length === 0) return suggestDiskPrune(node, mount, units)
-  const move = (destination: string) =>
+  const buildMoveCommand = (destination: string) =>
     buildSudoExecCommand([node], shell`mv --backup=numbered -t ${destination} ${foreignFiles.map(({ path }) => path)}`)
   // Suggest /root only if the files take less than half of its free space, so that it doesn't fill up next.
-  return bytes < rootFreeBytes / 2
-    ? suggest`move those files to /root on ${node}:  ${move('/root')}`
-    : suggest`move those files to a FOLDER on ${node} that has ${formatBytes(bytes)} free:  ${move('FOLDER')}`
+  return foreignBytes < rootFreeBytes / 2
+    ? suggest`move those files to /root on ${node}:  ${buildMoveCommand('/root')}`
+    : suggest`move those files to a FOLDER on ${node} that has ${formatBytes(foreignBytes)} free:  ${buildMoveCommand('FOLDER')}`
 }
 
 const suggestDiskPrune = (node: string, mount: string, units: NodeDiagnostics['units']): Suggestion =>
@@ -93,18 +93,18 @@ export const noLoginRule: DiagnosisRule<HostEvidence> = {
     const refusals = [...nodes].flatMap(([node, answer]) =>
       'value' in answer || !answer.noLogin || !openSymptoms.has(`login:${node}`) ? [] : [{ node, ...answer }],
     )
-    const withNames = (text: string, node: string, names: string) =>
-      text.replaceAll(/[\w.-]*\w/g, word => (word === node ? names : word))
-    const groups = Map.groupBy(refusals, ({ node, trouble }) => withNames(trouble, node, ''))
-    return [...groups.values()].map((group): CauseFoundByRule => {
-      const names = group.map(({ node }) => node)
-      const [{ node = '', trouble = '' } = {}] = group
+    const replaceNodeName = (refusalText: string, node: string, replacement: string) =>
+      refusalText.replaceAll(/[\w.-]*\w/g, word => (word === node ? replacement : word))
+    const refusalsByMessage = Map.groupBy(refusals, ({ node, trouble }) => replaceNodeName(trouble, node, ''))
+    return [...refusalsByMessage.values()].map((sameRefusals): CauseFoundByRule => {
+      const refusingNodes = sameRefusals.map(({ node }) => node)
+      const [{ node = '', trouble = '' } = {}] = sameRefusals
       return {
-        nodes: names,
-        says: withNames(trouble, node, formatShortList(names)),
-        next: group.slice(0, 3).flatMap(({ noLogin = [] }) => noLogin),
-        explains: names.flatMap(name =>
-          (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${name}`),
+        nodes: refusingNodes,
+        says: replaceNodeName(trouble, node, formatShortList(refusingNodes)),
+        next: sameRefusals.slice(0, 3).flatMap(({ noLogin = [] }) => noLogin),
+        explains: refusingNodes.flatMap(nodeName =>
+          (['login', 'zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${nodeName}`),
         ),
       }
     })
@@ -135,20 +135,20 @@ const maxClockOffsetSeconds = 10
 const clock: DiagnosisRule<HostEvidence> = {
   id: 'clock',
   find(evidence) {
-    const nodes = listInspectedNodes(evidence)
+    const inspectedNodes = listInspectedNodes(evidence)
     // Our own clock may be wrong, so compare with the median of the masters' clocks.
-    const masterOffsets = nodes.flatMap(({ node, clockSkew }) =>
+    const masterOffsets = inspectedNodes.flatMap(({ node, clockSkew }) =>
       clockSkew && evidence.masters.some(({ name }) => name === node) ? [clockSkew] : [],
     )
     const median =
       masterOffsets.length % 2 === 1
         ? masterOffsets.toSorted(([a], [b]) => a - b)[masterOffsets.length >> 1]
         : undefined
-    return nodes.flatMap(({ node, clockSkew, units }): CauseFoundByRule[] => {
+    return inspectedNodes.flatMap(({ node, clockSkew, units }): CauseFoundByRule[] => {
       const skewSeconds = clockSkew && median ? Math.max(clockSkew[0] - median[1], median[0] - clockSkew[1]) : 0
-      const stops = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
-      if (!stops && skewSeconds < maxClockOffsetSeconds) return []
-      const problemText = stops
+      const blocksZookeeper = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
+      if (!blocksZookeeper && skewSeconds < maxClockOffsetSeconds) return []
+      const problemText = blocksZookeeper
         ? 'is not synchronized, so ZooKeeper does not start there'
         : `is ${Math.round(skewSeconds)} s off`
       const next = [suggest`let it synchronize:  ${buildSudoExecCommand([node], shell`timedatectl set-ntp true`)}`]
@@ -157,7 +157,7 @@ const clock: DiagnosisRule<HostEvidence> = {
           nodes: [node],
           says: `The clock of ${node} ${problemText}.`,
           next,
-          explains: stops ? [`zookeeper:${node}`] : [],
+          explains: blocksZookeeper ? [`zookeeper:${node}`] : [],
         },
       ]
     })

@@ -13,10 +13,10 @@ import type { Symptom } from '../cluster-status.ts'
 import { type ClusterEvidence, type DiagnosisRule, listInspectedNodes } from './cause.ts'
 
 /** Without a majority of masters, nothing else works either. */
-const listClusterSymptoms = ({ masters }: ClusterEvidence, withoutLogin: readonly string[]): readonly Symptom[] => [
-  ...withoutLogin.map((node): Symptom => `login:${node}`),
+const listClusterSymptoms = ({ masters }: ClusterEvidence, noLoginNodes: readonly string[]): readonly Symptom[] => [
+  ...noLoginNodes.map((node): Symptom => `login:${node}`),
   ...masters.flatMap(({ name }) =>
-    (['zookeeper', 'mesos', 'marathon'] as const).map((kind): Symptom => `${kind}:${name}`),
+    (['zookeeper', 'mesos', 'marathon'] as const).map((symptomKind): Symptom => `${symptomKind}:${name}`),
   ),
   'agents',
   'apps',
@@ -28,11 +28,11 @@ export const mastersLostRule: DiagnosisRule = {
     const { masters } = evidence
     const nodes = masters.flatMap(({ name, version }) => ('trouble' in version && version.isReplaced ? [name] : []))
     if (masters.length - nodes.length >= getQuorumSize(masters.length)) return []
-    const subject = `${formatFullList(nodes)} ${nodes.length === 1 ? 'is not the machine that it was' : 'are not the machines that they were'}`
+    const replacedText = `${formatFullList(nodes)} ${nodes.length === 1 ? 'is not the machine that it was' : 'are not the machines that they were'}`
     return [
       {
         nodes,
-        says: `${subject}: a new host key, no DC/OS, or another cluster id. Too few masters are left to run the cluster.`,
+        says: `${replacedText}: a new host key, no DC/OS, or another cluster id. Too few masters are left to run the cluster.`,
         next: [
           suggest`if they were lost and replaced; it shows a plan first:  dcosctl recover latest`,
           'else compare the cluster file with the machines: masters, cluster.id',

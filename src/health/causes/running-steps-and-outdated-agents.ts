@@ -24,15 +24,15 @@ export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' |
 export const outdatedAgentsRule: DiagnosisRule = {
   id: 'agents-behind',
   find: ({ behind = [] }) =>
-    [...Map.groupBy(behind, ({ version }) => version)].map(([version, agents]) => {
+    [...Map.groupBy(behind, ({ version }) => version)].map(([agentVersion, agents]) => {
       const nodes = agents.map(({ node }) => node)
       const masterVersion = agents[0]?.ofMasters
       const hasOrHave = nodes.length === 1 ? 'has' : 'have'
-      const runs = nodes.length === 1 ? 'runs' : 'run'
+      const runsOrRun = nodes.length === 1 ? 'runs' : 'run'
       const differenceText =
-        version === masterVersion
+        agentVersion === masterVersion
           ? `${hasOrHave} another configuration than the masters`
-          : `${runs} DC/OS ${version}, and the masters ${masterVersion}`
+          : `${runsOrRun} DC/OS ${agentVersion}, and the masters ${masterVersion}`
       return {
         nodes,
         says: `${formatShortList(nodes)} ${differenceText}`,

@@ -29,14 +29,14 @@ import { replicatedLogsLostRule } from './lost-masters.ts'
 import { getServiceFailure, listUnitRules, ruleForUnits } from './units.ts'
 
 const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit, { masters }) => {
-  const othersServe =
+  const areOthersServing =
     findOnlyMemberOutOfQuorum(
       masters.map(({ name, zookeeper }) => ({ name, mode: getQueryValueIfAnswered(zookeeper) })),
     ) === unit.node
   return (
     logShowsCorruption(unit.log) && {
       says: `${unit.label} can't read its files: "${unit.log}".`,
-      next: othersServe
+      next: areOthersServing
         ? [suggest`rebuild it from the other masters:  dcosctl restore --only zookeeper --node ${unit.node}`]
         : [
             suggest`if no majority can be started, see what a restore would do:  dcosctl restore latest --only zookeeper --plan`,
@@ -52,14 +52,14 @@ const zookeeperDamaged = ruleForUnits('zookeeper-damaged', ['zookeeper'], (unit,
 const wrongOwner = ruleForUnits('wrong-owner', ['zookeeper'], unit => {
   const { label, node, log, owners, state } = unit
   if (owners === undefined || !logShowsPermissionDenied(log)) return false
-  const folders = isDcosUnit(unit) ? [zookeeperDataLocation.root] : owners.folders
-  const chown = buildSudoExecCommand([node], shell`chown -RP -- ${`${owners.wanted}:`} ${folders}`)
+  const dataFolders = isDcosUnit(unit) ? [zookeeperDataLocation.root] : owners.folders
+  const chownCommand = buildSudoExecCommand([node], shell`chown -RP -- ${`${owners.wanted}:`} ${dataFolders}`)
   return {
     says: `${label} can't use its files: some belong to ${owners.found}, not to ${owners.wanted}.`,
     next:
       state === 'stopped'
-        ? [suggest`give them back:  ${chown}`, suggestRestart('then start it', unit)]
-        : [suggest`give them back; it then starts by itself:  ${chown}`],
+        ? [suggest`give them back:  ${chownCommand}`, suggestRestart('then start it', unit)]
+        : [suggest`give them back; it then starts by itself:  ${chownCommand}`],
   }
 })
 
@@ -92,14 +92,14 @@ const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
         ? [{ name, trouble: zookeeper.trouble, remedy: zookeeper.remedy }]
         : [],
     )
-    return [...Map.groupBy(refusals, ({ remedy }) => String(remedy)).values()].map(group => {
-      const nodes = group.map(({ name }) => name)
+    return [...Map.groupBy(refusals, ({ remedy }) => String(remedy)).values()].map(sameRefusals => {
+      const nodes = sameRefusals.map(({ name }) => name)
       const othersText = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
       const symptoms = nodes.map(node => `zookeeper:${node}` as const)
       return {
         nodes,
-        says: `${group[0]?.trouble}${othersText}`,
-        next: group.slice(0, 1).map(({ remedy }) => remedy),
+        says: `${sameRefusals[0]?.trouble}${othersText}`,
+        next: sameRefusals.slice(0, 1).map(({ remedy }) => remedy),
         explains: symptoms,
       }
     })
@@ -157,11 +157,11 @@ const agentReplaced: DiagnosisRule = {
   id: 'agent-replaced',
   find: ({ agents }) =>
     (getQueryValueIfAnswered(agents)?.unreachable ?? []).flatMap((lostAgent): CauseFoundByRule[] => {
-      const suggestion = lostAgent.deactivated ? undefined : suggestForgettingAgent([lostAgent])
+      const forgetSuggestion = lostAgent.deactivated ? undefined : suggestForgettingAgent([lostAgent])
       const nodes = 'node' in lostAgent.host ? [lostAgent.host.node] : []
-      if (!suggestion) return []
+      if (!forgetSuggestion) return []
       const message = describeUnreachableAgent(lostAgent)
-      return [{ nodes, says: message, next: [suggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] }]
+      return [{ nodes, says: message, next: [forgetSuggestion], explains: [`agent:${nodes[0] ?? lostAgent.id}`] }]
     }),
 }
 

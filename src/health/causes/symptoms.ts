@@ -12,7 +12,7 @@ import { type ClusterEvidence, type HostEvidence, hasZookeeperQuorum, listInspec
 type Evidence = HostEvidence & Partial<Pick<ClusterEvidence, 'agents' | 'apps' | 'frameworks'>>
 
 const hasLeader = ({ masters }: HostEvidence, service: 'mesos' | 'marathon'): boolean =>
-  masters.some(({ [service]: answer }) => answer && getQueryValueIfAnswered(answer) === 'leading')
+  masters.some(({ [service]: roleResult }) => roleResult && getQueryValueIfAnswered(roleResult) === 'leading')
 
 /** True if every Mesos master is known not to lead. */
 export const hasNoMesosLeader = (evidence: HostEvidence): boolean =>
@@ -21,39 +21,39 @@ export const hasNoMesosLeader = (evidence: HostEvidence): boolean =>
 /** Maps each symptom to its description, or to undefined while the answer is still pending. */
 export function findSymptoms(evidence: Evidence): ReadonlyMap<Symptom, string | undefined> {
   const { masters, agents, apps, frameworks } = evidence
-  const symptoms = new Map<Symptom, string | undefined>()
+  const textBySymptom = new Map<Symptom, string | undefined>()
   const note = (symptom: Symptom, answer: QueryResult<unknown> | undefined): void => {
-    if (answer && 'trouble' in answer) symptoms.set(symptom, answer.isPending ? undefined : answer.trouble)
+    if (answer && 'trouble' in answer) textBySymptom.set(symptom, answer.isPending ? undefined : answer.trouble)
   }
   // Masters that fail when they are elected take turns, and each looks healthy while it waits.
   if (hasNoMesosLeader(evidence))
     for (const { node, units } of listInspectedNodes(evidence))
       if (units.some(({ service, exit }) => service === 'mesosMaster' && exit))
-        symptoms.set(`mesos:${node}`, `${node} does not lead`)
+        textBySymptom.set(`mesos:${node}`, `${node} does not lead`)
   for (const { name, version, zookeeper, mesos, marathon } of masters) {
     note(`login:${name}`, version)
     note(`zookeeper:${name}`, zookeeper)
-    if (isStandaloneAmongOthers(zookeeper, masters)) symptoms.set(`zookeeper:${name}`, `${name} runs standalone`)
+    if (isStandaloneAmongOthers(zookeeper, masters)) textBySymptom.set(`zookeeper:${name}`, `${name} runs standalone`)
     note(`mesos:${name}`, mesos)
     note(`marathon:${name}`, marathon)
     if (mesos && isNotRecovered(getQueryValueIfAnswered(mesos)))
-      symptoms.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
+      textBySymptom.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
   }
   note('agents', agents)
   note('apps', apps)
   const disconnectText = frameworks && describeDisconnectedMarathon(frameworks)
-  if (disconnectText) symptoms.set('frameworks', disconnectText)
-  const summary = agents && getQueryValueIfAnswered(agents)
-  const { inactive = [], unreachable = [], refusals = [], missing = [] } = summary ?? {}
+  if (disconnectText) textBySymptom.set('frameworks', disconnectText)
+  const agentsSummary = agents && getQueryValueIfAnswered(agents)
+  const { inactive = [], unreachable = [], refusals = [], missing = [] } = agentsSummary ?? {}
   const lostAgents = unreachable.flatMap(({ deactivated, host, id }) =>
     deactivated ? [] : ['node' in host ? host.node : id],
   )
   for (const node of [...inactive, ...lostAgents, ...refusals.map(({ node }) => node)])
-    symptoms.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
+    textBySymptom.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
   for (const node of missing)
-    symptoms.set(`agent:${node}`, `${node} is in the cluster file, but Mesos does not list it`)
+    textBySymptom.set(`agent:${node}`, `${node} is in the cluster file, but Mesos does not list it`)
   for (const [node, answer] of evidence.nodes) if ('trouble' in answer && answer.noLogin) note(`login:${node}`, answer)
-  return symptoms
+  return textBySymptom
 }
 
 /** True if every service of every master answers as it should. */
@@ -68,7 +68,7 @@ export function areMastersHealthy(masters: HostEvidence['masters']): boolean {
  */
 export function findDependentSymptoms(symptom: Symptom, evidence: HostEvidence): readonly Symptom[] {
   const { masters } = evidence
-  const [kind, node] = symptom.split(':')
+  const [rootKind, node] = symptom.split(':')
   const listWaiting = (
     service: string,
     symptomKind: 'zookeeper' | 'mesos' | 'marathon',
@@ -79,15 +79,15 @@ export function findDependentSymptoms(symptom: Symptom, evidence: HostEvidence):
         ? [`${symptomKind}:${node}`]
         : [],
     )
-  if (kind === 'zookeeper') {
+  if (rootKind === 'zookeeper') {
     const isOut = !hasZookeeperQuorum(evidence)
     const isMeant = (otherNode: string) => isOut || otherNode === node
-    const lacksOthers = (otherNode: string) =>
+    const nodeLacksQuorum = (otherNode: string) =>
       masters.some(({ name, zookeeper }) => name === otherNode && 'trouble' in zookeeper && zookeeper.lacksQuorum)
-    const rest: Symptom[] = isOut ? [...listWaiting('zookeeper', 'zookeeper', lacksOthers), 'agents', 'apps'] : []
+    const rest: Symptom[] = isOut ? [...listWaiting('zookeeper', 'zookeeper', nodeLacksQuorum), 'agents', 'apps'] : []
     return [...listWaiting('mesosMaster', 'mesos', isMeant), ...listWaiting('marathon', 'marathon', isMeant), ...rest]
   }
-  if (kind === 'mesos' && !hasLeader(evidence, 'mesos')) {
+  if (rootKind === 'mesos' && !hasLeader(evidence, 'mesos')) {
     const awaitsMajority = (otherNode: string) =>
       masters.some(({ name, mesos }) => name === otherNode && mesos && 'value' in mesos)
     return [
@@ -97,5 +97,5 @@ export function findDependentSymptoms(symptom: Symptom, evidence: HostEvidence):
       'apps',
     ]
   }
-  return kind === 'marathon' && !hasLeader(evidence, 'marathon') ? ['apps', 'frameworks'] : []
+  return rootKind === 'marathon' && !hasLeader(evidence, 'marathon') ? ['apps', 'frameworks'] : []
 }

@@ -52,23 +52,23 @@ export const ruleForUnits = (
 /** Returns the error from querying the service itself, if it runs on a master. */
 export function getServiceFailure({ node, service }: UnhealthyUnit, { masters }: HostEvidence) {
   const row = masters.find(({ name }) => name === node)
-  const answer = service === 'zookeeper' ? row?.zookeeper : service === 'marathon' ? row?.marathon : row?.mesos
-  return answer && 'trouble' in answer ? answer : undefined
+  const serviceAnswer = service === 'zookeeper' ? row?.zookeeper : service === 'marathon' ? row?.marathon : row?.mesos
+  return serviceAnswer && 'trouble' in serviceAnswer ? serviceAnswer : undefined
 }
 
-const quote = (log: string | undefined): string => (log === undefined ? '' : `: "${log}"`)
+const quote = (logText: string | undefined): string => (logText === undefined ? '' : `: "${logText}"`)
 
 /** Returns how a process ended and its last words, to follow what its unit does. */
 const describeExit = ({ exitText, count, quote: logText }: ProcessExit): string =>
   ` (${exitText}${count > 1 ? `, ${count} restarts` : ''})${quote(logText)}`
 
-const stopped: UnitRule = (failure, { now }) => {
-  const { state, label, seconds, node, unit, exit, log } = failure
+const stopped: UnitRule = (failedUnit, { now }) => {
+  const { state, label, seconds, node, unit, exit, log } = failedUnit
   if (state !== 'stopped') return false
   if (unit === undefined)
     return {
       says: `${label} does not run.`,
-      next: [suggestReadingLog(failure, [node]), suggestRestart('then start it', failure)],
+      next: [suggestReadingLog(failedUnit, [node]), suggestRestart('then start it', failedUnit)],
     }
   const stateText =
     seconds === undefined ? 'is stopped' : `has been stopped since ${formatUtcMinute(now.getTime() - seconds * 1000)}`
@@ -105,8 +105,8 @@ const failing: UnitRule = (unit, evidence) => {
     : exit.count > 1
       ? `fails each time it starts (${exit.exitText}, ${exit.count} restarts)`
       : `ended ${formatRoughDuration(exit.secondsAgo)} ago (${exit.exitText}), and systemd starts it again`
-  const outage = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
-  return { says: `${label} ${failureText}${quote(log)}.${outage}`, next: [suggestReadingLog(unit, nodes)] }
+  const noLeaderSuffix = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
+  return { says: `${label} ${failureText}${quote(log)}.${noLeaderSuffix}`, next: [suggestReadingLog(unit, nodes)] }
 }
 
 /** True if the service started recently. Exhibitor polls every 30 s, and Marathon takes as long to start. */
@@ -130,11 +130,11 @@ const starting: UnitRule = (unit, evidence) => {
 }
 
 const hung: UnitRule = (unit, evidence) => {
-  const failure = getServiceFailure(unit, evidence)
-  const isClosed = unit.closedPort !== undefined && failure?.isPending !== true
+  const queryFailure = getServiceFailure(unit, evidence)
+  const isPortClosed = unit.closedPort !== undefined && queryFailure?.isPending !== true
   return (
-    (isClosed || failure?.isSilent === true) && {
-      says: isClosed
+    (isPortClosed || queryFailure?.isSilent === true) && {
+      says: isPortClosed
         ? `${unit.label} does not listen on port ${unit.closedPort}, although its unit runs.`
         : `${unit.label} runs, but does not answer.`,
       next: [suggestReadingLog(unit, unit.nodes), suggestRestart('then, if it is not just busy, restart it', unit)],
@@ -163,10 +163,10 @@ const unitFailing: DiagnosisRule = {
       .filter(({ node, isHeld }) => !isHeld && !symptoms.has(`zookeeper:${node}`))
       .flatMap(({ node, failingUnits = [] }) => failingUnits.map(unit => ({ ...unit, node })))
       .filter(({ node, isStopped }) => !(isStopped && mayRunHaveStopped(evidence, node)))
-    const groups = Map.groupBy(failures, ({ unit, isStopped, exit }) =>
+    const failuresByKey = Map.groupBy(failures, ({ unit, isStopped, exit }) =>
       [unit, isStopped, getLogWithoutNumbers({ log: exit?.quote })].join(' '),
     )
-    return [...groups.values()].flatMap(([firstFailure, ...otherFailures]) => {
+    return [...failuresByKey.values()].flatMap(([firstFailure, ...otherFailures]) => {
       if (!firstFailure) return []
       const { unit, isStopped, exit } = firstFailure
       const nodes = [firstFailure, ...otherFailures].map(({ node }) => node)

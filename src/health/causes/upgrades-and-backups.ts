@@ -36,9 +36,9 @@ const storeUnusable: DiagnosisRule = {
   },
 }
 
-const ruleForStores = (id: string, kinds: readonly string[]): DiagnosisRule => ({
+const ruleForStores = (id: string, problemKinds: readonly string[]): DiagnosisRule => ({
   id,
-  find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => kinds.includes(kind)),
+  find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => problemKinds.includes(kind)),
 })
 
 export const backupLostRule = ruleForStores('backup-lost', ['lost'])
@@ -78,8 +78,8 @@ const backupMissing: DiagnosisRule = {
     const { newest, deletedHint } = getQueryValueIfAnswered(backup) ?? {}
     if (newest === undefined || hasMainStoreProblem(evidence)) return []
     if (newest && Date.parse(newest.finished) >= getSecondLastDueTime(evidence)) {
-      const message = "The newest backup can't restore everything."
-      return newest.isOutdated ? [{ says: message, next: [suggest`take a new backup:  dcosctl backup`] }] : []
+      const outdatedMessage = "The newest backup can't restore everything."
+      return newest.isOutdated ? [{ says: outdatedMessage, next: [suggest`take a new backup:  dcosctl backup`] }] : []
     }
     const hostText = newest && newest.host !== localHost.host ? `on ${newest.host}, ` : ''
     const next = [

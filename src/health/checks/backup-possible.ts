@@ -26,27 +26,27 @@ export const backupPossibleHealthCheck: HealthCheck = {
   source: 'https://zookeeper.apache.org/doc/current/zookeeperProgrammers.html (access control)',
   async ask({ ctx, lockHolder }) {
     // A lock that can't be read shows in the plan too.
-    const holder = await lockHolder().catch(() => undefined)
-    if (holder?.state === 'running' && !getRunbookTraits(holder).allowsBackup) return describeHeldLock(holder)
-    let probeResult: ReturnType<LockProbe> | undefined
-    const probeLock: LockProbe = () => (probeResult ??= findZookeeperLockProblem(ctx))
-    const plan = await planBackup(ctx, probeLock).catch((error: unknown) => {
+    const heldLock = await lockHolder().catch(() => undefined)
+    if (heldLock?.state === 'running' && !getRunbookTraits(heldLock).allowsBackup) return describeHeldLock(heldLock)
+    let pendingLockProblem: ReturnType<LockProbe> | undefined
+    const probeLock: LockProbe = () => (pendingLockProblem ??= findZookeeperLockProblem(ctx))
+    const planOrError = await planBackup(ctx, probeLock).catch((error: unknown) => {
       if (error instanceof DcosctlError) return error
       throw error
     })
-    if (plan instanceof DcosctlError) return describeRefusedBackup(ctx, probeLock, plan)
-    const problem = await probeResult
-    if (plan.lock === 'reading')
-      return problem
-        ? { well: false, unknown: true, saw: `can't tell: ${problem.message}`, wanted }
+    if (planOrError instanceof DcosctlError) return describeRefusedBackup(ctx, probeLock, planOrError)
+    const lockProblem = await pendingLockProblem
+    if (planOrError.lock === 'reading')
+      return lockProblem
+        ? { well: false, unknown: true, saw: `can't tell: ${lockProblem.message}`, wanted }
         : { well: true, saw: 'under the lock in ZooKeeper', wanted }
-    const refusal = isZookeeperRefusal(problem) ? problem : undefined
-    const lockText = plan.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
-    const finding = { saw: refusal ? `${lockText}; ${refusal.message}` : lockText, wanted }
-    if (refusal instanceof AuthFailedError)
-      return { ...finding, well: false, severity: 'warning', wanted: 'a login that works', remedy: refusal.remedy }
-    if (plan.lock !== 'none') return { ...finding, well: true }
-    const remedy = findErrorSuggestion(refusal)
+    const lockRefusal = isZookeeperRefusal(lockProblem) ? lockProblem : undefined
+    const lockText = planOrError.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
+    const finding = { saw: lockRefusal ? `${lockText}; ${lockRefusal.message}` : lockText, wanted }
+    if (lockRefusal instanceof AuthFailedError)
+      return { ...finding, well: false, severity: 'warning', wanted: 'a login that works', remedy: lockRefusal.remedy }
+    if (planOrError.lock !== 'none') return { ...finding, well: true }
+    const remedy = findErrorSuggestion(lockRefusal)
     return { ...finding, well: false, severity: 'note', ...(remedy !== undefined && { remedy }) }
   },
 }
@@ -65,13 +65,13 @@ async function describeRefusedBackup(
   probeLock: LockProbe,
   error: DcosctlError,
 ): Promise<HealthFinding> {
-  const hasOtherWay = await planBackup(ctx, probeLock, 'api').then(Boolean, () => false)
+  const canUseApi = await planBackup(ctx, probeLock, 'api').then(Boolean, () => false)
   const remedy = findErrorSuggestion(error)
   return {
     well: false,
-    saw: `${hasOtherWay ? 'only with --way api' : 'no'}: ${errorMessage(error).replace(/\.$/, '')}`,
+    saw: `${canUseApi ? 'only with --way api' : 'no'}: ${errorMessage(error).replace(/\.$/, '')}`,
     wanted,
-    ...(hasOtherWay && { severity: 'note' }),
+    ...(canUseApi && { severity: 'note' }),
     ...(remedy !== undefined && { remedy }),
   }
 }

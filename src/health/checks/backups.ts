@@ -43,14 +43,14 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'If you lose the cluster, you lose everything that changed since the newest good backup.',
     source: `${documentation} (our own limit)`,
     limit: { usual: 24, unit: 'hours' },
-    async ask({ gate, deletedBackupsHint, newestBackups }, limit) {
-      const verdict = await gate({ ask: 'backup-fresh', atMost: limit * 3600 })
-      const suggestion = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
-      if (!suggestion || !verdict.remedy) return verdict
+    async ask({ gate, deletedBackupsHint, newestBackups }, maxAgeHours) {
+      const verdict = await gate({ ask: 'backup-fresh', atMost: maxAgeHours * 3600 })
+      const undeleteHint = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
+      if (!undeleteHint || !verdict.remedy) return verdict
       return {
         ...verdict,
-        saw: `${verdict.saw}. ${suggestion.says}`,
-        ...suggestionsToRemedyFields([suggestion.next, prefixSuggestion('else ', verdict.remedy)]),
+        saw: `${verdict.saw}. ${undeleteHint.says}`,
+        ...suggestionsToRemedyFields([undeleteHint.next, prefixSuggestion('else ', verdict.remedy)]),
       }
     },
   },
@@ -62,12 +62,12 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'An older backup is still good, but it lacks the latest changes. What damaged the new one may damage the next one, too: a disk, the network, or somebody who changes files in the store.',
     source: documentation,
     async ask({ damagedBackups }) {
-      const damaged = await damagedBackups()
+      const newDamagedBackups = await damagedBackups()
       const wanted = 'no damaged backup after the newest good one'
-      const [newestDamaged] = damaged
+      const [newestDamaged] = newDamagedBackups
       if (newestDamaged === undefined) return { well: true, saw: 'no new one is damaged', wanted }
       const remedy = suggest`see what is damaged (dcosctl backup verify ${newestDamaged.backup}), then take a new one:  dcosctl backup`
-      const saw = `damaged: ${formatShortList(damaged.map(({ backup }) => backup))} (${newestDamaged.why})`
+      const saw = `damaged: ${formatShortList(newDamagedBackups.map(({ backup }) => backup))} (${newestDamaged.why})`
       return { well: false, saw, wanted, remedy }
     },
   },
@@ -81,24 +81,24 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     source: documentation,
     async ask({ newestBackups }) {
       const wanted = 'everything that the cluster has, and genconf, in the newest backup'
-      const [newest] = await newestBackups()
-      if (!newest) return noBackupFinding(wanted)
-      const logs = checkReplicatedLogsRestorable(newest.manifest)
+      const [newestBackup] = await newestBackups()
+      if (!newestBackup) return noBackupFinding(wanted)
+      const logsVerdict = checkReplicatedLogsRestorable(newestBackup.manifest)
       const missingParts = [
-        ...requiredParts.flatMap(([name, target]) =>
-          getRestoreVerdict(newest, target).can === 'absent' ? [name] : [],
+        ...requiredParts.flatMap(([partLabel, restoreTarget]) =>
+          getRestoreVerdict(newestBackup, restoreTarget).can === 'absent' ? [partLabel] : [],
         ),
-        ...(logs.can === 'no' || logs.but !== undefined ? ['a current registry of Mesos'] : []),
-        ...(getRestoreVerdict(newest, 'path').but === undefined ? [] : ['ZooKeeper data that a majority had']),
-        ...getFailedAndExcludedComponents(newest.manifest).map(({ what }) => what),
-        ...newest.damaged,
+        ...(logsVerdict.can === 'no' || logsVerdict.but !== undefined ? ['a current registry of Mesos'] : []),
+        ...(getRestoreVerdict(newestBackup, 'path').but === undefined ? [] : ['ZooKeeper data that a majority had']),
+        ...getFailedAndExcludedComponents(newestBackup.manifest).map(({ what }) => what),
+        ...newestBackup.damaged,
       ]
-      if (missingParts.length === 0) return { well: true, saw: `${newest.backup} has everything`, wanted }
+      if (missingParts.length === 0) return { well: true, saw: `${newestBackup.backup} has everything`, wanted }
       return {
         well: false,
-        saw: `${newest.backup} lacks ${missingParts.join(', ')}`,
+        saw: `${newestBackup.backup} lacks ${missingParts.join(', ')}`,
         wanted,
-        remedy: suggest`see why:  dcosctl backup show ${newest.backup}`,
+        remedy: suggest`see why:  dcosctl backup show ${newestBackup.backup}`,
       }
     },
   },
@@ -114,14 +114,14 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const wanted = 'none in the logs that the newest backup has read'
       const [newestBackup] = await newestBackups()
       if (!newestBackup) return noBackupFinding(wanted)
-      const [firstMaster, ...otherMasters] = getMastersWithIncompleteLogs(newestBackup.manifest)
-      if (!firstMaster) return { well: true, saw: 'none was seen', wanted }
-      const saw = [firstMaster, ...otherMasters].map(({ from, why }) => `${from}: ${why}`).join('; ')
+      const [firstIncompleteLog, ...otherIncompleteLogs] = getMastersWithIncompleteLogs(newestBackup.manifest)
+      if (!firstIncompleteLog) return { well: true, saw: 'none was seen', wanted }
+      const saw = [firstIncompleteLog, ...otherIncompleteLogs].map(({ from, why }) => `${from}: ${why}`).join('; ')
       return {
         well: false,
         saw,
         wanted,
-        remedy: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstMaster.from)}`,
+        remedy: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstIncompleteLog.from)}`,
       }
     },
   },
@@ -133,14 +133,14 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'If half of the znodes or apps are gone since the backup before, they may have been deleted by mistake. The last backup that has them is not pruned.',
     source: `${documentation} (our own limit)`,
     limit: { usual: backupShrinkCheckIdAndDefault.usual, unit: '% less' },
-    async ask({ newestBackups }, limit) {
+    async ask({ newestBackups }, maxShrinkPercent) {
       const [newest, ...earlierBackups] = await newestBackups()
       const [previousBackup] = earlierBackups
-      const wanted = `at most ${limit} % fewer znodes and apps than in the backup before`
+      const wanted = `at most ${maxShrinkPercent} % fewer znodes and apps than in the backup before`
       if (!newest) return noBackupFinding(wanted)
       if (!previousBackup) return { well: true, saw: 'there is only one backup', wanted }
-      const manifests = earlierBackups.map(({ manifest }) => manifest)
-      const losses = findBackupShrinkage(newest.manifest, manifests, limit)
+      const earlierManifests = earlierBackups.map(({ manifest }) => manifest)
+      const losses = findBackupShrinkage(newest.manifest, earlierManifests, maxShrinkPercent)
       const [firstLoss] = losses
       if (!firstLoss) return { well: true, saw: `${newest.backup} has as much as ${previousBackup.backup}`, wanted }
       const remedy = suggest`see what is missing:  dcosctl backup diff ${firstLoss.before} ${newest.backup}`
@@ -156,18 +156,18 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     source: `${documentation} (our own limit)`,
     async ask({ newestBackups, servers }) {
       const wanted = 'about as many znodes as in the newest backup, or more'
-      const [[newestBackup], answers] = await Promise.all([newestBackups(), servers()])
+      const [[newestBackup], serverAnswers] = await Promise.all([newestBackups(), servers()])
       if (!newestBackup) return noBackupFinding(wanted)
-      const liveSize = getLargestZnodeTreeSize(getSuccessfulAnswerValues(answers))
+      const liveTreeSize = getLargestZnodeTreeSize(getSuccessfulAnswerValues(serverAnswers))
       const backedUp = getBackedUpZnodeTreeSize(newestBackup)
-      if (liveSize.znodes === undefined || backedUp.znodes === undefined) {
-        const reason =
+      if (liveTreeSize.znodes === undefined || backedUp.znodes === undefined) {
+        const noCountReason =
           backedUp.znodes === undefined ? `${backedUp.backup} has no znodes` : 'no server says how many znodes it has'
-        return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${reason}`, wanted }
+        return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${noCountReason}`, wanted }
       }
-      const [loss] = describeZnodeLoss(liveSize, backedUp)
-      if (loss) return { well: false, saw: loss.says, wanted, ...suggestionsToRemedyFields(loss.next) }
-      return { well: true, saw: `${liveSize.znodes} znodes, ${backedUp.znodes} in ${backedUp.backup}`, wanted }
+      const [znodeLoss] = describeZnodeLoss(liveTreeSize, backedUp)
+      if (znodeLoss) return { well: false, saw: znodeLoss.says, wanted, ...suggestionsToRemedyFields(znodeLoss.next) }
+      return { well: true, saw: `${liveTreeSize.znodes} znodes, ${backedUp.znodes} in ${backedUp.backup}`, wanted }
     },
   },
   {
@@ -182,8 +182,8 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const [newest] = await newestBackups()
       if (!newest) return noBackupFinding(wanted)
       if (newest.manifest.encryption !== 'none') return { well: true, saw: `${newest.backup} is encrypted`, wanted }
-      const suggestion = 'list your age public keys under `encryption` in the cluster file'
-      return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: suggestion }
+      const encryptionHint = 'list your age public keys under `encryption` in the cluster file'
+      return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: encryptionHint }
     },
   },
   {

@@ -10,14 +10,14 @@ import type { HealthCheck, HealthFinding } from '../health-check.ts'
 import type { HealthCheckDataSource } from '../health-check-data.ts'
 
 type GateBackedCheck = Omit<HealthCheck, 'isBasic' | 'ask' | 'severity'> & {
-  gate(cluster: HealthCheckDataSource): ClusterCheck
+  gate(dataSource: HealthCheckDataSource): ClusterCheck
 }
 
-const defineBasicCheck = ({ gate, ...check }: GateBackedCheck): HealthCheck => ({
-  ...check,
+const defineBasicCheck = ({ gate, ...checkFields }: GateBackedCheck): HealthCheck => ({
+  ...checkFields,
   severity: 'error',
   isBasic: true,
-  ask: async cluster => cluster.gate(gate(cluster)),
+  ask: async dataSource => dataSource.gate(gate(dataSource)),
 })
 
 const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
@@ -25,10 +25,10 @@ const upgradeDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/pro
 async function checkOneVersion({ ctx, masters }: HealthCheckDataSource): Promise<HealthFinding> {
   const { agents, drained, rest } = await sampleAgents(ctx)
   // Drained agents are under maintenance and may be switched off, so compare only those that answer.
-  const results = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
+  const liveDrainedNames = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [] : [name],
   )
-  const nodes = [...masters, ...agents.map(({ name }) => name), ...results.flat()]
+  const nodes = [...masters, ...agents.map(({ name }) => name), ...liveDrainedNames.flat()]
   const { verdict, versions } = await compareNodeVersions({ nodes }, ctx)
   return {
     ...verdict,
@@ -89,11 +89,11 @@ export const basicHealthChecks: readonly HealthCheck[] = [
     why: 'A Marathon that has lost Mesos still answers, and calls its apps healthy, but replaces no task. A standby that is down is only a warning.',
     source: 'https://mesosphere.github.io/marathon/docs/high-availability.html',
     async ask({ masters, gate }) {
-      const query = (nodes: typeof masters) => gate({ ask: 'marathon-connected', masters: nodes })
-      const verdict = await query(masters)
-      if (verdict.well) return verdict
-      const leaderVerdict = await query([])
-      return leaderVerdict.well ? { ...verdict, severity: 'warning' } : leaderVerdict
+      const checkMarathonOn = (masterNames: typeof masters) => gate({ ask: 'marathon-connected', masters: masterNames })
+      const marathonVerdict = await checkMarathonOn(masters)
+      if (marathonVerdict.well) return marathonVerdict
+      const leaderVerdict = await checkMarathonOn([])
+      return leaderVerdict.well ? { ...marathonVerdict, severity: 'warning' } : leaderVerdict
     },
   },
   defineBasicCheck({

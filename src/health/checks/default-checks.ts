@@ -20,7 +20,7 @@ const clientCanReadHealthCheck: HealthCheck = {
   async ask({ ctx, servers }) {
     const root = formatChroot(getChroot(ctx.file))
     const wanted = `a session that can read ${root}`
-    if (!(await servers()).some(answer => 'value' in answer))
+    if (!(await servers()).some(serverAnswer => 'value' in serverAnswer))
       return { well: false, unknown: true, saw: "can't tell: no server serves", wanted }
     const topZnodes = await listTopLevelZnodes(ctx)
     return topZnodes

@@ -49,18 +49,18 @@ const etcdRunsHealthCheck: HealthCheck = {
   source: 'https://github.com/dcos/dcos/tree/master/packages/etcd',
   async ask({ masters, election }) {
     const { reports, errors } = await election()
-    const answers = masters.map(node => {
-      const report = reports.get(node)
-      return report ? { node, value: report.lines } : { node, trouble: errorMessage(errors.get(node)) }
+    const masterAnswers = masters.map(node => {
+      const masterReport = reports.get(node)
+      return masterReport ? { node, value: masterReport.lines } : { node, trouble: errorMessage(errors.get(node)) }
     })
-    const hasEtcd = getSuccessfulAnswerValues(answers).some(({ value }) => value('etcd'))
-    const failingNodes = answers.flatMap(({ node, value }) => (value && findEtcdProblem(value) ? [node] : []))
-    const messages = {
+    const hasEtcd = getSuccessfulAnswerValues(masterAnswers).some(({ value }) => value('etcd'))
+    const failingNodes = masterAnswers.flatMap(({ node, value }) => (value && findEtcdProblem(value) ? [node] : []))
+    const findingTexts = {
       saw: hasEtcd ? 'it has not crashed or stopped' : 'this cluster has no etcd',
       wanted: 'running on every master',
       remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...failingNodes)} --since 5m`,
     }
-    return evaluateRespondingNodes(answers, messages, runLoginCheckSuggestion, findEtcdProblem)
+    return evaluateRespondingNodes(masterAnswers, findingTexts, runLoginCheckSuggestion, findEtcdProblem)
   },
 }
 
@@ -71,7 +71,7 @@ export const electionHealthChecks: readonly WithRequiredClusterFeature<HealthChe
 ]
 
 /** Quotes nothing: the diagnosis does that, without secrets. */
-function findEtcdProblem(lines: KeyValues): NodeCheckProblem {
-  const [etcd] = parseFailingUnits(lines, Number(lines.value('uptime') ?? 0), () => '')
-  return etcd && (etcd.isStopped ? 'stopped' : `keeps ending (${etcd.exit?.exitText})`)
+function findEtcdProblem(reportValues: KeyValues): NodeCheckProblem {
+  const [failingUnit] = parseFailingUnits(reportValues, Number(reportValues.value('uptime') ?? 0), () => '')
+  return failingUnit && (failingUnit.isStopped ? 'stopped' : `keeps ending (${failingUnit.exit?.exitText})`)
 }

@@ -27,28 +27,28 @@ interface PerMemberCheck<T>
   readonly wanted: string
   readonly remedy: Suggestion
   /** Returns the text to report if no member has a problem. */
-  saw(values: readonly T[]): string
-  findProblem(value: T, limit: number, values: readonly T[]): NodeCheckProblem
+  saw(allMemberFacts: readonly T[]): string
+  findProblem(memberFacts: T, limit: number, allMemberFacts: readonly T[]): NodeCheckProblem
 }
 
 const perMemberCheck =
-  <T>(answersOf: (cluster: HealthCheckDataSource) => Promise<readonly PerNodeResult<T>[]>) =>
-  ({ saw, wanted, findProblem, ...check }: PerMemberCheck<T>): HealthCheck => ({
+  <T>(fetchAnswers: (dataSource: HealthCheckDataSource) => Promise<readonly PerNodeResult<T>[]>) =>
+  ({ saw, wanted, findProblem, ...checkFields }: PerMemberCheck<T>): HealthCheck => ({
     ...checkDefaults,
-    ...check,
-    async ask(cluster, limit) {
-      const answers = await answersOf(cluster)
-      const values = getSuccessfulAnswerValues(answers)
-      const messages = { saw: values.length > 0 ? saw(values) : '', wanted, remedy: check.remedy }
-      return evaluateRespondingNodes(answers, messages, suggest`see why:  dcosctl check`, value =>
-        findProblem(value, limit, values),
+    ...checkFields,
+    async ask(dataSource, limit) {
+      const answers = await fetchAnswers(dataSource)
+      const allMemberFacts = getSuccessfulAnswerValues(answers)
+      const messages = { saw: allMemberFacts.length > 0 ? saw(allMemberFacts) : '', wanted, remedy: checkFields.remedy }
+      return evaluateRespondingNodes(answers, messages, suggest`see why:  dcosctl check`, memberFacts =>
+        findProblem(memberFacts, limit, allMemberFacts),
       )
     },
   })
 
 const queryHosts = perMemberCheck(({ memberHosts }) => memberHosts())
-const hostCheck = (...check: Parameters<typeof queryHosts>): WithRequiredClusterFeature<HealthCheck> => ({
-  ...queryHosts(...check),
+const hostCheck = (...checkArguments: Parameters<typeof queryHosts>): WithRequiredClusterFeature<HealthCheck> => ({
+  ...queryHosts(...checkArguments),
   needs: 'member-hosts',
 })
 const serverCheck = perMemberCheck(async ({ servers }) =>
@@ -72,12 +72,12 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     why: "dcosctl can't back up or restore a member that it can't log in to, or whose myid, port or folders have changed.",
     async ask({ memberHosts, masters }) {
       const saw = `${masters.length} of ${masters.length} are as in the cluster file`
-      const messages = {
+      const findingTexts = {
         saw,
         wanted: 'a login on every member, with sudo or as the user of the server',
         remedy: suggest`see the whole error:  dcosctl node exec --members --sudo -- true`,
       }
-      return combineNodeAnswers(await memberHosts(), messages, () => undefined)
+      return combineNodeAnswers(await memberHosts(), findingTexts, () => undefined)
     },
   },
   {
@@ -110,19 +110,19 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: all followers are in sync',
     why: 'Clients of a member that lags behind read old data.',
     async ask({ ctx, masters, servers }) {
-      const serving = (await servers()).flatMap(answer => ('value' in answer ? [answer.node] : []))
-      const members = await pollUntil(
+      const serving = (await servers()).flatMap(serverAnswer => ('value' in serverAnswer ? [serverAnswer.node] : []))
+      const memberStates = await pollUntil(
         catchUpTimeoutSeconds,
         () => fetchZookeeperMembers(ctx, serving),
-        states => states.every(({ state }) => state !== 'behind'),
+        polledMembers => polledMembers.every(({ state }) => state !== 'behind'),
       )
-      const problem = findQuorumProblem(members)
+      const quorumProblem = findQuorumProblem(memberStates)
       const wanted = 'every member at the zxid of the leader'
-      if (problem === undefined)
+      if (quorumProblem === undefined)
         return { well: true, saw: `${serving.length} of ${masters.length} serve, and none of them lags behind`, wanted }
       const { lagSuggestion, knowsAllServers } = getClusterKindAdapter(ctx)
-      if (members.some(({ state }) => state === 'leads'))
-        return { well: false, saw: problem, wanted, remedy: lagSuggestion }
+      if (memberStates.some(({ state }) => state === 'leads'))
+        return { well: false, saw: quorumProblem, wanted, remedy: lagSuggestion }
       return serving.length === masters.length && !knowsAllServers(ctx)
         ? {
             well: false,
@@ -144,21 +144,21 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     async ask({ ctx, servers }) {
       await servers()
       const voters = listZookeeperVoters(ctx)
-      const criticalVoters = voters.map(({ name }) => name).filter(name => !hasQuorumWithout(voters, name))
-      const count = formatCount(voters.length, 'voter')
-      const verdict = {
-        saw: `${count}, ${countTolerableFailures(voters) || 'none'} may fail`,
+      const criticalVoters = voters.map(({ name }) => name).filter(voterName => !hasQuorumWithout(voters, voterName))
+      const voterCountText = formatCount(voters.length, 'voter')
+      const voterTexts = {
+        saw: `${voterCountText}, ${countTolerableFailures(voters) || 'none'} may fail`,
         wanted: '3, 5 or 7 voters',
       }
-      if (voters.length === 1) return { ...verdict, well: false, severity: 'note', remedy: 'add two members' }
+      if (voters.length === 1) return { ...voterTexts, well: false, severity: 'note', remedy: 'add two members' }
       if (isPlainMajority(voters))
         return voters.length % 2 === 1
-          ? { ...verdict, well: true }
-          : { ...verdict, well: false, remedy: 'add a member, or make one an observer' }
-      if (criticalVoters.length === 0) return { ...verdict, well: true }
+          ? { ...voterTexts, well: true }
+          : { ...voterTexts, well: false, remedy: 'add a member, or make one an observer' }
+      if (criticalVoters.length === 0) return { ...voterTexts, well: true }
       return {
         well: false,
-        saw: `${count}; by their groups and weights, ${formatShortList(criticalVoters)} may not fail`,
+        saw: `${voterCountText}; by their groups and weights, ${formatShortList(criticalVoters)} may not fail`,
         wanted: 'a quorum without any one member',
         remedy: 'change the lines group.N and weight.N in zoo.cfg',
       }
@@ -170,34 +170,34 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     severity: 'error',
     why: "A server stops when it can't write its log, and may not start again. This is an error below half of the limit, or without room for two snapshots and two logs, else a warning.",
     limit: { usual: 20, unit: '% free' },
-    saw: hosts =>
-      `at least ${formatBytes(1024 * Math.min(...hosts.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
+    saw: hostFacts =>
+      `at least ${formatBytes(1024 * Math.min(...hostFacts.flatMap(({ disks }) => disks.map(({ freeKib }) => freeKib)), Number.MAX_SAFE_INTEGER))} free`,
     wanted: 'more room for snapshots and logs',
     remedy:
       'delete old snapshots and logs with zkCleanup.sh, never by hand; and look for .dcosctl-restore-* in the data folders',
-    findProblem({ disks, snapshotBytes }, limit) {
+    findProblem({ disks, snapshotBytes }, minFreePercent) {
       if (disks.length < 2) return notMeasuredWarning('how full its disks are')
-      const findDiskBelow = (percent: number) =>
+      const findDiskBelow = (freeThresholdPercent: number) =>
         disks.find(
           ({ kib, freeKib }) =>
-            freeKib * 100 < kib * percent || freeKib * 1024 < 2 * (snapshotBytes + logPreallocBytes),
+            freeKib * 100 < kib * freeThresholdPercent || freeKib * 1024 < 2 * (snapshotBytes + logPreallocBytes),
         )
-      const nearlyFull = findDiskBelow(limit / 2)
-      const disk = nearlyFull ?? findDiskBelow(limit)
-      if (!disk) return undefined
-      const message = `${formatBytes(disk.freeKib * 1024)} free on ${disk.mount}`
-      return nearlyFull ? message : { message, severity: 'warning' }
+      const nearlyFullDisk = findDiskBelow(minFreePercent / 2)
+      const lowSpaceDisk = nearlyFullDisk ?? findDiskBelow(minFreePercent)
+      if (!lowSpaceDisk) return undefined
+      const message = `${formatBytes(lowSpaceDisk.freeKib * 1024)} free on ${lowSpaceDisk.mount}`
+      return nearlyFullDisk ? message : { message, severity: 'warning' }
     },
   }),
   hostCheck({
     id: 'data-not-in-tmp',
     title: 'Members: the data is not in /tmp',
     why: "The samples of ZooKeeper and Kafka, and Debian 12's package, keep it there. A reboot or a cleaning job deletes it.",
-    saw: hosts => `in ${[...new Set(hosts.map(({ dataDir }) => dataDir))].join(', ')}`,
+    saw: hostFacts => `in ${[...new Set(hostFacts.map(({ dataDir }) => dataDir))].join(', ')}`,
     wanted: 'folders that survive a reboot',
     remedy: 'one member at a time: stop it, move the folder, and change zoo.cfg and the cluster file',
     findProblem: ({ dataDir, dataLogDir }) =>
-      [dataDir, dataLogDir].find(folder => /^\/(tmp|var\/tmp|run|dev\/shm)(\/|$)/.test(folder)),
+      [dataDir, dataLogDir].find(dataFolder => /^\/(tmp|var\/tmp|run|dev\/shm)(\/|$)/.test(dataFolder)),
   }),
   hostCheck({
     id: 'zookeeper-purging',
@@ -219,17 +219,17 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'none is ahead of the others',
     wanted: 'clocks that NTP keeps in sync',
     remedy: suggest`see which is right:  dcosctl node exec --members -- timedatectl`,
-    findProblem({ clockSkewMs }, limit, hosts) {
-      const skew = clockSkewMs.min - Math.min(...hosts.map(otherHost => otherHost.clockSkewMs.max))
-      if (Number.isNaN(skew)) return notMeasuredWarning('what time it is')
-      return skew > limit ? `${(skew / 1000).toFixed(1)} s ahead of another member` : undefined
+    findProblem({ clockSkewMs }, maxSkewMs, hostFacts) {
+      const clockAheadMs = clockSkewMs.min - Math.min(...hostFacts.map(otherHost => otherHost.clockSkewMs.max))
+      if (Number.isNaN(clockAheadMs)) return notMeasuredWarning('what time it is')
+      return clockAheadMs > maxSkewMs ? `${(clockAheadMs / 1000).toFixed(1)} s ahead of another member` : undefined
     },
   }),
   hostCheck({
     id: 'zookeeper-unit',
     title: 'Members: a restore can stop and start ZooKeeper',
     why: "A server that somebody started by hand can't be stopped through its unit.",
-    saw: hosts => [...new Set(hosts.map(({ member }) => member.unit ?? 'without a unit'))].join(', '),
+    saw: hostFacts => [...new Set(hostFacts.map(({ member }) => member.unit ?? 'without a unit'))].join(', '),
     wanted: 'servers that run as the cluster file says',
     remedy: 'start it through a systemd unit, and name that in the cluster file',
     findProblem: ({ member, process, otherUser }) =>
@@ -252,12 +252,12 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: there are not too many znodes',
     why: 'All znodes are held in memory, and written into every snapshot.',
     limit: { usual: 1_000_000, unit: 'znodes' },
-    saw: servers => `${Math.max(...servers.map(({ znodes = 0 }) => znodes))} znodes`,
+    saw: serverStats => `${Math.max(...serverStats.map(({ znodes = 0 }) => znodes))} znodes`,
     wanted: 'fewer znodes',
     remedy: findLargeZnodesSuggestion,
-    findProblem({ znodes }, limit) {
+    findProblem({ znodes }, maxZnodes) {
       if (znodes === undefined) return notMeasuredWarning('how many there are')
-      return znodes > limit ? `${znodes} znodes` : undefined
+      return znodes > maxZnodes ? `${znodes} znodes` : undefined
     },
   }),
   hostCheck({
@@ -265,21 +265,21 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     title: 'ZooKeeper: its snapshots are not too large',
     why: 'A member that starts has initLimit ticks to get and load a whole snapshot. If that is too short, it never joins.',
     limit: { usual: 1024, unit: 'MB' },
-    saw: hosts =>
-      hosts.some(({ snapshots }) => snapshots > 0)
-        ? `snapshots of ${formatBytes(Math.max(...hosts.map(host => host.snapshotBytes)))}`
+    saw: hostFacts =>
+      hostFacts.some(({ snapshots }) => snapshots > 0)
+        ? `snapshots of ${formatBytes(Math.max(...hostFacts.map(host => host.snapshotBytes)))}`
         : 'no snapshot yet',
     wanted: 'less data',
     remedy: findLargeZnodesSuggestion,
-    findProblem: ({ snapshotBytes }, limit) =>
-      snapshotBytes > limit * 1024 * 1024 ? `a snapshot of ${formatBytes(snapshotBytes)}` : undefined,
+    findProblem: ({ snapshotBytes }, maxSnapshotMb) =>
+      snapshotBytes > maxSnapshotMb * 1024 * 1024 ? `a snapshot of ${formatBytes(snapshotBytes)}` : undefined,
   }),
   serverCheck({
     id: 'zookeeper-release',
     title: 'ZooKeeper: its release is not known to lose data',
     why: "Some releases lose committed writes. dcosctl backs them up and restores them all the same. It can't see fixes that a distribution has added.",
     source: 'https://zookeeper.apache.org/releases.html',
-    saw: servers => [...new Set(servers.map(({ version }) => version))].join(', '),
+    saw: serverStats => [...new Set(serverStats.map(({ version }) => version))].join(', '),
     wanted: 'a release with the fix',
     remedy: 'take a backup, then upgrade one member at a time, the leader last',
     findProblem: ({ version }) =>

@@ -22,10 +22,10 @@ const zookeeperAdminUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdm
 const checkJournalCount = (
   count: number | undefined,
   limit: number,
-  describe: (count: number) => string,
+  describeCount: (count: number) => string,
 ): NodeCheckProblem => {
   if (count === undefined) return notMeasuredWarning('what is in its journal')
-  return count > limit ? `${describe(count)} in 24 hours` : undefined
+  return count > limit ? `${describeCount(count)} in 24 hours` : undefined
 }
 
 export const hostHealthChecks: readonly HealthCheck[] = [
@@ -80,9 +80,9 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     wanted: `${dcosDataDir} on a file system of its own`,
     remedy: `mount a fast disk at ${dcosDataDir}, one master at a time`,
     findProblem({ disks }) {
-      const mount = disks.find(({ folder }) => folder === zookeeperTransactionsDir)?.mount
-      if (mount === undefined) return "can't tell where its data is"
-      return mount === '/' ? 'its data is on /' : undefined
+      const zookeeperMount = disks.find(({ folder }) => folder === zookeeperTransactionsDir)?.mount
+      if (zookeeperMount === undefined) return "can't tell where its data is"
+      return zookeeperMount === '/' ? 'its data is on /' : undefined
     },
   }),
   defineMasterHostCheck({
@@ -108,7 +108,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     okText: 'none refused in the last 24 hours',
     wanted: 'no request above jute.maxbuffer (1 MB)',
     remedy: suggest`find the large znode:  dcosctl inspect zookeeper FILE --stats`,
-    findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, count => `${count} refused`),
+    findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, refusedCount => `${refusedCount} refused`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'out-of-memory',
@@ -120,7 +120,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     okText: 'none in the last 24 hours',
     wanted: 'enough memory for all',
     remedy: suggest`see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'`,
-    findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, count => `${count} killed`),
+    findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, killedCount => `${killedCount} killed`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'kernel-healthy',
@@ -148,25 +148,25 @@ export const masterLatencyHealthCheck: HealthCheck = {
   why: 'Every change waits until a majority of the masters has it. Put masters in different racks or zones, but not in different regions.',
   source: `${requirementsUrl} (our own limit)`,
   limit: { usual: 10, unit: 'ms there and back' },
-  async ask({ masterHosts, ctx }, limit) {
-    const answers = await masterHosts()
-    const liveMasters = answers.flatMap(answer => ('value' in answer ? [answer.node] : []))
+  async ask({ masterHosts, ctx }, maxRoundTripMs) {
+    const hostAnswers = await masterHosts()
+    const liveMasters = hostAnswers.flatMap(hostAnswer => ('value' in hostAnswer ? [hostAnswer.node] : []))
     const findProblem = ({ trips }: HostFacts, node: NodeName): NodeCheckProblem => {
-      const links = liveMasters
+      const peerLatencies = liveMasters
         .filter(peer => peer !== node)
         .map(other => ({ other, ms: trips[ctx.nodes.get(other)?.address ?? other] }))
-      const slowLinks = links.filter(({ ms }) => ms !== undefined && ms > limit)
+      const slowLinks = peerLatencies.filter(({ ms }) => ms !== undefined && ms > maxRoundTripMs)
       if (slowLinks.length > 0) return slowLinks.map(({ other, ms }) => `${ms} ms to ${other}`).join(', ')
-      const unknownLinks = links.filter(({ ms }) => ms === undefined)
+      const unknownLinks = peerLatencies.filter(({ ms }) => ms === undefined)
       return unknownLinks.length > 0
         ? notMeasuredWarning(`how far ${unknownLinks.map(({ other }) => other).join(' and ')} is`)
         : undefined
     }
-    const messages = {
+    const findingTexts = {
       saw: 'all answer each other in time',
-      wanted: `at most ${limit} ms between any two masters`,
+      wanted: `at most ${maxRoundTripMs} ms between any two masters`,
       remedy: 'look for a slow connection, a firewall or an overloaded host between them',
     }
-    return evaluateRespondingNodes(answers, messages, runLoginCheckSuggestion, findProblem)
+    return evaluateRespondingNodes(hostAnswers, findingTexts, runLoginCheckSuggestion, findProblem)
   },
 }

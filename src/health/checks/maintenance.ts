@@ -50,10 +50,10 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     okText: `executable folders, ipset and systemd ${minSystemdVersion} on every node`,
     wanted: 'all of these',
     remedy: 'mount those folders without noexec, and install what is missing',
-    findProblem(host) {
-      const missing = listMissingHostRequirements(host)
-      if (missing.length > 0) return missing.join(', ')
-      return host.systemd === undefined ? notMeasuredWarning('which systemd it has') : undefined
+    findProblem(hostFacts) {
+      const missingRequirements = listMissingHostRequirements(hostFacts)
+      if (missingRequirements.length > 0) return missingRequirements.join(', ')
+      return hostFacts.systemd === undefined ? notMeasuredWarning('which systemd it has') : undefined
     },
   }),
   defineMasterAndAgentHostCheck({
@@ -156,8 +156,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       const versions = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
       const counts = versions.map(([version, group]) => `${version} on ${formatCount(group.length, 'node')}`).toSorted()
       const unpinnedNodes = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
-      const notHeld = unpinnedNodes.length > 0 ? `not held on ${formatShortList(unpinnedNodes)}` : []
-      const saw = [formatShortList(counts), notHeld, rest ?? []].flat().join('; ')
+      const unpinnedText = unpinnedNodes.length > 0 ? `not held on ${formatShortList(unpinnedNodes)}` : []
+      const saw = [formatShortList(counts), unpinnedText, rest ?? []].flat().join('; ')
       if (versions.length === 0) return { well: false, saw: 'no node answers', wanted, remedy: 'dcosctl check' }
       if (versions.length > 1)
         return { well: false, saw, wanted, remedy: 'install one version everywhere, and hold its package' }

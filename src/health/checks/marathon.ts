@@ -23,14 +23,14 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
         (await deployments()).flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]),
       )
       const allApps = await apps()
-      const problems = allApps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy }) => {
+      const appProblems = allApps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy }) => {
         if (deployingIds.has(id)) return []
         if (tasksRunning < instances) return [`${id} runs ${tasksRunning} of ${instances}`]
         return tasksUnhealthy > 0 ? [`${id} has ${tasksUnhealthy} unhealthy`] : []
       })
       const wanted = 'all instances running, none unhealthy'
-      if (problems.length === 0) return { well: true, saw: `${allApps.length} apps and pods, all healthy`, wanted }
-      return { well: false, saw: formatShortList(problems), wanted, remedy: 'see why in the logs of its tasks' }
+      if (appProblems.length === 0) return { well: true, saw: `${allApps.length} apps and pods, all healthy`, wanted }
+      return { well: false, saw: formatShortList(appProblems), wanted, remedy: 'see why in the logs of its tasks' }
     },
   },
   {
@@ -41,18 +41,18 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: 'A deployment that does not end locks its apps, and no upgrade can start. Usually new instances are unhealthy or find no agent.',
     source: `${apiDocsUrl} (our own limit)`,
     limit: { usual: stuckDeploymentLimit.usual, unit: 'min' },
-    async ask({ deployments, now }, limit) {
+    async ask({ deployments, now }, maxDeployMinutes) {
       const allDeployments = await deployments()
-      const stuckDeployments = allDeployments.flatMap(({ version, affectedApps, affectedPods }) => {
-        const age = version === undefined ? 0 : (now - Date.parse(version)) / 1000
-        return age > limit * 60
-          ? [`${formatShortList([...affectedApps, ...affectedPods])} for ${formatDuration(age)}`]
+      const stuckDescriptions = allDeployments.flatMap(({ version, affectedApps, affectedPods }) => {
+        const deployAgeSeconds = version === undefined ? 0 : (now - Date.parse(version)) / 1000
+        return deployAgeSeconds > maxDeployMinutes * 60
+          ? [`${formatShortList([...affectedApps, ...affectedPods])} for ${formatDuration(deployAgeSeconds)}`]
           : []
       })
-      const wanted = `every deployment ends within ${limit} min`
-      if (stuckDeployments.length === 0) return { well: true, saw: 'none is stuck', wanted }
+      const wanted = `every deployment ends within ${maxDeployMinutes} min`
+      if (stuckDescriptions.length === 0) return { well: true, saw: 'none is stuck', wanted }
       const remedy = suggest`see what it waits for, and how to roll it back:  dcosctl status`
-      return { well: false, saw: formatShortList(stuckDeployments, '; '), wanted, remedy }
+      return { well: false, saw: formatShortList(stuckDescriptions, '; '), wanted, remedy }
     },
   },
   {
@@ -67,9 +67,9 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
         labels?.[blueGreenReplacedVersionLabel] === undefined ? [] : [id],
       )
       const wanted = 'no app runs beside its old version'
-      const [firstId] = leftoverIds
-      if (firstId === undefined) return { well: true, saw: 'none was', wanted }
-      const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${firstId.replace(/-next$/, '')}`
+      const [firstLeftoverId] = leftoverIds
+      if (firstLeftoverId === undefined) return { well: true, saw: 'none was', wanted }
+      const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${firstLeftoverId.replace(/-next$/, '')}`
       return { well: false, saw: `unfinished: ${formatShortList(leftoverIds)}`, wanted, remedy }
     },
   },

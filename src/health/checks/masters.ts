@@ -18,12 +18,12 @@ export const masterCountHealthCheck: HealthCheck = {
   why: 'If a single master fails, the cluster stops. With three, no other master may fail while one is being repaired or upgraded; with five, one may. An even number survives no more failures than one master fewer, and DC/OS does not install it.',
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/',
   limit: { usual: 5, unit: 'masters' },
-  async ask({ masters }, limit) {
-    const wanted = `an odd number of masters, at least ${limit}`
+  async ask({ masters }, minMasters) {
+    const wanted = `an odd number of masters, at least ${minMasters}`
     const saw = formatCount(masters.length, 'master')
     if (masters.length % 2 === 0)
       return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
-    if (masters.length >= limit) return { well: true, saw, wanted }
+    if (masters.length >= minMasters) return { well: true, saw, wanted }
     const remedy = `plan the next cluster with more masters; if these are enough, set checks.limits.number-of-masters to ${masters.length}`
     return { well: false, saw, wanted, remedy, severity: 'warning' }
   },
@@ -37,11 +37,11 @@ export const mesosQuorumHealthCheck: HealthCheck = {
   why: "If the quorum is too small and the masters can't reach each other, two leaders can change the cluster's state at the same time.",
   source: 'https://mesos.apache.org/documentation/latest/high-availability/',
   async ask({ masters, mesosFlags }) {
-    const quorum = getQuorumSize(masters.length)
+    const expectedQuorum = getQuorumSize(masters.length)
     const actualQuorum = (await mesosFlags()).quorum
     const saw = `quorum ${actualQuorum ?? 'not set'}`
-    const wanted = `quorum ${quorum} of ${masters.length} masters`
-    if (Number(actualQuorum) === quorum) return { well: true, saw, wanted }
+    const wanted = `quorum ${expectedQuorum} of ${masters.length} masters`
+    if (Number(actualQuorum) === expectedQuorum) return { well: true, saw, wanted }
     return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
   },
 }
@@ -62,9 +62,9 @@ export const masterRestartsHealthCheck: HealthCheck = {
   limit: { usual: 300, unit: 's' },
   async ask({ mesos, masterHosts }, limit) {
     const remedy = suggest`see why it ended:  ${buildNodeLogsCommand('mesosMaster')}`
-    const messages = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
-    const [answers, hosts] = await Promise.all([mesos(), masterHosts()])
-    const starts = new Map(hosts.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
+    const findingTexts = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
+    const [metricAnswers, hostAnswers] = await Promise.all([mesos(), masterHosts()])
+    const starts = new Map(hostAnswers.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
     const findProblem = (metrics: MesosMetrics, node: NodeName): NodeCheckProblem => {
       const startCount = starts.get(node) ?? 0
       if (startCount > maxRecentStarts) return `started ${startCount} times in 10 minutes`
@@ -72,7 +72,7 @@ export const masterRestartsHealthCheck: HealthCheck = {
       if (seconds === undefined) return notMeasuredWarning('how long it has been running')
       return seconds < limit ? { message: `running for only ${Math.round(seconds)} s`, severity: 'warning' } : undefined
     }
-    return evaluateRespondingNodes(answers, messages, 'dcosctl check one-mesos-leader', findProblem)
+    return evaluateRespondingNodes(metricAnswers, findingTexts, 'dcosctl check one-mesos-leader', findProblem)
   },
 }
 
@@ -103,14 +103,14 @@ export const overlayLogRecoveredHealthCheck: HealthCheck = {
   source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
   async ask({ mesos }) {
     const remedy = suggest`see what it waits for:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep overlay`
-    const answers = await mesos()
+    const metricAnswers = await mesos()
     const wanted = 'recovered on every master'
     // Without the overlay module no master has the metric. With it, every master must have it.
-    const hasOverlay = getSuccessfulAnswerValues(answers).some(
+    const hasOverlay = getSuccessfulAnswerValues(metricAnswers).some(
       metrics => getOverlayLogRecoveredMetric(metrics) !== undefined,
     )
-    const messages = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
-    return evaluateRespondingNodes(answers, messages, 'dcosctl check one-mesos-leader', metrics => {
+    const findingTexts = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
+    return evaluateRespondingNodes(metricAnswers, findingTexts, 'dcosctl check one-mesos-leader', metrics => {
       if (!hasOverlay || getOverlayLogRecoveredMetric(metrics) === 1) return undefined
       return getOverlayLogRecoveredMetric(metrics) === 0 ? 'not recovered' : notMeasuredWarning('if it has recovered')
     })

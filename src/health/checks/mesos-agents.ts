@@ -26,20 +26,20 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       const wanted = 'no agent disconnected or unreachable'
       const leader = findMesosLeaderMetrics(await mesos())
       if (!leader) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
-      const [connected, disconnected, lost] = ['connected', 'disconnected', 'unreachable'].map(
-        state => leader[`master/slaves_${state}`],
+      const [connectedCount, disconnected, lost] = ['connected', 'disconnected', 'unreachable'].map(
+        connectionState => leader[`master/slaves_${connectionState}`],
       )
-      if (connected === undefined || disconnected === undefined || lost === undefined)
+      if (connectedCount === undefined || disconnected === undefined || lost === undefined)
         return { well: false, saw: 'the leading master does not count them', wanted, remedy: 'dcosctl node list' }
-      const saw = `${connected} connected, ${disconnected} disconnected, ${lost} unreachable`
+      const saw = `${connectedCount} connected, ${disconnected} disconnected, ${lost} unreachable`
       if (disconnected + lost === 0) return { well: true, saw, wanted }
       // Ask the `agents-registered` gate too, because Mesos' counters include agents that were drained and switched off
       // on purpose.
-      const registration = await gate({ ask: 'agents-registered', wanted: 'all-known' })
-      if (registration.well) return { well: true, saw: registration.saw, wanted }
+      const registrationVerdict = await gate({ ask: 'agents-registered', wanted: 'all-known' })
+      if (registrationVerdict.well) return { well: true, saw: registrationVerdict.saw, wanted }
       const before = past.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? disconnected + lost
       const isMild =
-        disconnected + lost <= before && (disconnected + lost) * 100 < (connected + disconnected + lost) * limit
+        disconnected + lost <= before && (disconnected + lost) * 100 < (connectedCount + disconnected + lost) * limit
       const remedy = suggest`see which:  dcosctl check agents-registered`
       const growthText = disconnected + lost > before ? `; at the last reading, ${before} were not connected` : ''
       return { well: false, saw: saw + growthText, wanted, remedy, ...(isMild && { severity: 'warning' }) }
@@ -53,17 +53,17 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'After a restore, the master can give an agent another subnet than the one that it uses. Containers on two agents then get the same addresses.',
     source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
     async ask({ overlay }) {
-      const { node, isComplete, ...verdict } = await overlay()
+      const { node, isComplete, ...overlayVerdict } = await overlay()
       if (node === undefined)
         return isComplete
-          ? verdict
-          : { ...verdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckSuggestion }
-      const suggestions = [
+          ? overlayVerdict
+          : { ...overlayVerdict, well: false, unknown: true, severity: 'warning', remedy: runLoginCheckSuggestion }
+      const overlayFixes = [
         suggest`move the tasks off each such agent:  dcosctl node drain ${node} --reason '…'`,
         suggest`remove its overlay networks from Docker, and reboot it:  dcosctl node exec ${node} --sudo -- 'docker network rm dcos dcos6; reboot'`,
         suggest`give it work again:  dcosctl node activate ${node}`,
       ]
-      return { ...verdict, ...suggestionsToRemedyFields(suggestions) }
+      return { ...overlayVerdict, ...suggestionsToRemedyFields(overlayFixes) }
     },
   },
   {
@@ -81,16 +81,16 @@ export const agentHealthChecks: readonly HealthCheck[] = [
         const remedy = 'set racks or zones when you install agents: apps can then be spread over them'
         return { well: false, saw: 'no agent has any', wanted, remedy, severity: 'note' }
       }
-      const problems = [...countOccurrences(agents.flatMap(({ attributes }) => attributes))]
-        .filter(([, count]) => count > agents.length / 2 && count < agents.length)
-        .map(([name]) => {
-          const lackingAgents = agents.filter(({ attributes }) => !attributes.includes(name))
-          return `${formatShortList(lackingAgents.map(({ hostname }) => hostname))} without ${name}`
+      const attributeProblems = [...countOccurrences(agents.flatMap(({ attributes }) => attributes))]
+        .filter(([, agentCount]) => agentCount > agents.length / 2 && agentCount < agents.length)
+        .map(([attributeName]) => {
+          const lackingAgents = agents.filter(({ attributes }) => !attributes.includes(attributeName))
+          return `${formatShortList(lackingAgents.map(({ hostname }) => hostname))} without ${attributeName}`
         })
-      if (problems.length === 0) return { well: true, saw: 'no agent lacks one that most have', wanted }
+      if (attributeProblems.length === 0) return { well: true, saw: 'no agent lacks one that most have', wanted }
       return {
         well: false,
-        saw: formatShortList(problems, '; '),
+        saw: formatShortList(attributeProblems, '; '),
         wanted,
         remedy: 'set it when you reinstall that agent',
       }
@@ -106,12 +106,12 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     async ask({ mesosSummary, rolesInUse }) {
       const [{ agents }, usedRoles] = await Promise.all([mesosSummary(), rolesInUse()])
       const countByRole = countOccurrences(agents.flatMap(({ reserved }) => Object.keys(reserved)))
-      const orphans = [...countByRole].filter(([role]) => role !== publicAgentRole && !usedRoles.has(role))
+      const unusedRoleCounts = [...countByRole].filter(([role]) => role !== publicAgentRole && !usedRoles.has(role))
       const wanted = 'a framework for each role that has reservations'
-      if (orphans.length === 0)
+      if (unusedRoleCounts.length === 0)
         return { well: true, saw: `${formatCount(countByRole.size, 'role')} with reservations, all in use`, wanted }
-      const counts = orphans.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
-      const saw = formatShortList(counts, '; ')
+      const unusedRoleTexts = unusedRoleCounts.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
+      const saw = formatShortList(unusedRoleTexts, '; ')
       return {
         well: false,
         saw,
@@ -128,22 +128,22 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'Resources that are reserved for one role stay idle when that role does not need them. Other apps then wait, although the cluster looks empty.',
     source: 'https://mesos.apache.org/documentation/latest/reservation/ (our own limit)',
     limit: { usual: 50, unit: '% reserved' },
-    async ask({ mesosSummary }, limit) {
+    async ask({ mesosSummary }, maxReservedPercent) {
       const { agents } = await mesosSummary()
-      const shares = resourceKinds.map(kind => {
-        let total = 0
+      const reservedShares = resourceKinds.map(kind => {
+        let totalAmount = 0
         let held = 0
-        for (const { total: has, reserved } of agents) {
-          total += has[kind]
+        for (const { total: agentCapacity, reserved } of agents) {
+          totalAmount += agentCapacity[kind]
           for (const [role, amounts] of Object.entries(reserved)) if (role !== publicAgentRole) held += amounts[kind]
         }
-        return { what: kind, percent: total > 0 ? (held / total) * 100 : 0 }
+        return { what: kind, percent: totalAmount > 0 ? (held / totalAmount) * 100 : 0 }
       })
-      const saw = shares
+      const saw = reservedShares
         .map(({ what, percent }) => `${Math.round(percent)} % of the ${resourceLabels[what]}`)
         .join(', ')
-      const wanted = `at most ${limit} % reserved`
-      if (shares.every(({ percent }) => percent <= limit)) return { well: true, saw, wanted }
+      const wanted = `at most ${maxReservedPercent} % reserved`
+      if (reservedShares.every(({ percent }) => percent <= maxReservedPercent)) return { well: true, saw, wanted }
       return { well: false, saw, wanted, remedy: suggest`see for whom:  dcosctl frameworks list` }
     },
   },
@@ -159,22 +159,22 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'DC/OS, Docker and your own services on an agent need memory, too. If tasks may take all of it, the kernel kills one of them.',
     source: 'https://mesos.apache.org/documentation/latest/attributes-resources/ (our own limit)',
     limit: { usual: 1000, unit: 'MB' },
-    async ask({ mesosSummary, nodeHosts, ctx }, limit) {
+    async ask({ mesosSummary, nodeHosts, ctx }, minSpareMb) {
       const [{ agents }, { hosts, rest }] = await Promise.all([mesosSummary(), nodeHosts()])
       const memByHost = new Map(agents.map(({ hostname, total }) => [hostname, total.mem]))
-      const agentResults = hosts.flatMap(answer => {
+      const memoryAnswers = hosts.flatMap(answer => {
         const mem = memByHost.get(ctx.nodes.get(answer.node)?.address ?? answer.node)
         if (mem === undefined) return []
         return ['value' in answer ? { node: answer.node, value: { mem, kib: answer.value.memoryKib } } : answer]
       })
-      const wanted = `at least ${limit} MB that Mesos does not offer`
-      if (agentResults.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
+      const wanted = `at least ${minSpareMb} MB that Mesos does not offer`
+      if (memoryAnswers.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
       const remedy = 'offer less memory in MESOS_RESOURCES of that agent'
-      const messages = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy }
-      return evaluateRespondingNodes(agentResults, messages, runLoginCheckSuggestion, ({ mem, kib }) => {
+      const findingTexts = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy }
+      return evaluateRespondingNodes(memoryAnswers, findingTexts, runLoginCheckSuggestion, ({ mem, kib }) => {
         if (kib === undefined) return notMeasuredWarning('how much memory it has')
         const spareMb = Math.round(kib / 1024 - mem)
-        return spareMb < limit ? `${spareMb} MB left` : undefined
+        return spareMb < minSpareMb ? `${spareMb} MB left` : undefined
       })
     },
   },
@@ -186,10 +186,10 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     why: 'When an agent is lost or drained, its tasks need room on other agents. This check compares totals, so a large task may still not fit anywhere.',
     source: `${monitoringDocsUrl} (more than 90 % in use)`,
     limit: { usual: 90, unit: '% in use' },
-    async ask({ mesosSummary }, limit) {
-      const agents = (await mesosSummary()).agents.filter(({ deactivated }) => !deactivated)
-      const wanted = `at most ${limit} % in use, and as much free as the largest agent has`
-      const shortages = resourceKinds.flatMap(resource => describeShortage(agents, resource, limit))
+    async ask({ mesosSummary }, maxUsedPercent) {
+      const enabledAgents = (await mesosSummary()).agents.filter(({ deactivated }) => !deactivated)
+      const wanted = `at most ${maxUsedPercent} % in use, and as much free as the largest agent has`
+      const shortages = resourceKinds.flatMap(resource => describeShortage(enabledAgents, resource, maxUsedPercent))
       if (shortages.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
       return { well: false, saw: shortages.join('; '), wanted, remedy: 'add agents, or scale apps down' }
     },
@@ -206,24 +206,24 @@ const resourceLabels: { readonly [W in keyof ResourceAmounts]: string } = {
 function describeShortage(
   agents: readonly MesosAgentSummary[],
   resource: keyof ResourceAmounts,
-  limit: number,
+  maxUsedPercent: number,
 ): readonly string[] {
-  let total = 0
+  let totalCapacity = 0
   let usedTotal = 0
   let maxPerAgent = 0
-  for (const { total: has, usage } of agents) {
-    total += has[resource]
+  for (const { total: agentCapacity, usage } of agents) {
+    totalCapacity += agentCapacity[resource]
     usedTotal += usage[resource]
-    maxPerAgent = Math.max(maxPerAgent, has[resource])
+    maxPerAgent = Math.max(maxPerAgent, agentCapacity[resource])
   }
   if (usedTotal === 0) return []
-  const usage = `${Math.round((usedTotal / total) * 100)} % of the ${resourceLabels[resource]} in use`
-  if (usedTotal * 100 > total * limit) return [usage]
-  return total - usedTotal < maxPerAgent ? [`${usage}, less free than the largest agent has`] : []
+  const usageText = `${Math.round((usedTotal / totalCapacity) * 100)} % of the ${resourceLabels[resource]} in use`
+  if (usedTotal * 100 > totalCapacity * maxUsedPercent) return [usageText]
+  return totalCapacity - usedTotal < maxPerAgent ? [`${usageText}, less free than the largest agent has`] : []
 }
 
 function countOccurrences(names: readonly string[]): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>()
-  for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1)
-  return counts
+  const countByName = new Map<string, number>()
+  for (const name of names) countByName.set(name, (countByName.get(name) ?? 0) + 1)
+  return countByName
 }

@@ -35,7 +35,7 @@ export const membersHaveSameDataHealthCheck: HealthCheck = {
     const finding = toFinding(comparison, 'no difference between')
     if (!finding.unknown) return finding
     const [agreeingNodes = []] = comparison.groups
-    const silentNodes = masters.filter(name => !comparison.liveMembers.some(member => member.name === name))
+    const silentNodes = masters.filter(memberName => !comparison.liveMembers.some(member => member.name === memberName))
     if (comparison.notCompared.length > silentNodes.length)
       return {
         ...finding,
@@ -72,10 +72,10 @@ function toFinding(comparison: MemberComparisonResult, agreementText: string): H
     }
   if (comparison.notCompared.length > 0)
     return { well: false, unknown: true, saw: formatUncomparedMembers(comparison), wanted }
-  const [members = []] = comparison.groups
+  const [agreeingNodes = []] = comparison.groups
   return {
     well: true,
-    saw: members.length > 1 ? `${agreementText} ${formatFullList(members)}` : 'there is one server',
+    saw: agreeingNodes.length > 1 ? `${agreementText} ${formatFullList(agreeingNodes)}` : 'there is one server',
     wanted,
   }
 }

@@ -10,9 +10,9 @@ import { defineMasterHostCheck, runLoginCheckSuggestion } from '../host-checks.t
 const enterpriseDocsUrl = 'https://docs.d2iq.com/mesosphere/dcos/2.2/security/ent/'
 const dayMs = 24 * 3600 * 1000
 
-const formatExpiry = (date: Date, now: number): string => {
-  const days = Math.floor(Math.abs(date.getTime() - now) / dayMs)
-  return date.getTime() < now ? `expired on ${date.toISOString().slice(0, 10)}` : `expires in ${days} days`
+const formatExpiry = (expiresAt: Date, nowMs: number): string => {
+  const days = Math.floor(Math.abs(expiresAt.getTime() - nowMs) / dayMs)
+  return expiresAt.getTime() < nowMs ? `expired on ${expiresAt.toISOString().slice(0, 10)}` : `expires in ${days} days`
 }
 
 export const securityHealthChecks: readonly HealthCheck[] = [
@@ -24,10 +24,10 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     why: 'One request to /teardown ends a framework with all its tasks. Without a login, only a firewall protects it. dcosctl never sends that request.',
     source: 'https://mesos.apache.org/documentation/latest/authorization/',
     async ask({ mesosFlags, mastersOpenWithoutLogin }) {
-      const flags = await mesosFlags()
+      const masterFlags = await mesosFlags()
       const wanted = 'a login for port 5050, or a firewall in front of it'
-      if (flags.authenticate_http_readwrite === 'true') {
-        const isOpenToAll = (flags.authorizers ?? 'local') === 'local' && flags.acls === undefined
+      if (masterFlags.authenticate_http_readwrite === 'true') {
+        const isOpenToAll = (masterFlags.authorizers ?? 'local') === 'local' && masterFlags.acls === undefined
         if (!isOpenToAll) return { well: true, saw: 'only users with permission can stop frameworks', wanted }
         const remedy = 'restrict teardown_frameworks in the acls of Mesos'
         return { well: false, saw: 'every user with a login can stop frameworks', wanted, remedy }
@@ -108,14 +108,14 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     source: `${enterpriseDocsUrl}tls-ssl/ (our own limit)`,
     limit: { usual: 30, unit: 'days' },
     async ask({ certificates, now }, limit) {
-      const expiries = await certificates()
-      const remedy = expiries.some(answer => 'value' in answer && typeof answer.value === 'string')
+      const expiryAnswers = await certificates()
+      const remedy = expiryAnswers.some(answer => 'value' in answer && typeof answer.value === 'string')
         ? suggest`see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
       const messages = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
-      return evaluateRespondingNodes(expiries, messages, runLoginCheckSuggestion, expiry => {
-        if (typeof expiry === 'string') return expiry
-        return expiry.getTime() - now < limit * dayMs ? formatExpiry(expiry, now) : undefined
+      return evaluateRespondingNodes(expiryAnswers, messages, runLoginCheckSuggestion, expiryOrProblem => {
+        if (typeof expiryOrProblem === 'string') return expiryOrProblem
+        return expiryOrProblem.getTime() - now < limit * dayMs ? formatExpiry(expiryOrProblem, now) : undefined
       })
     },
   },

@@ -7,17 +7,17 @@ import { type HealthCheck, type HealthFinding, suggestionsToRemedyFields } from 
 const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'
 
 function findStoreProblem(
-  states: readonly StoreHealthStatus[],
+  storeStatuses: readonly StoreHealthStatus[],
   kinds: readonly string[],
   wanted: string,
 ): HealthFinding | undefined {
-  const problems = states.flatMap(({ problem }) => (problem && kinds.includes(problem.kind) ? problem : []))
+  const problems = storeStatuses.flatMap(({ problem }) => (problem && kinds.includes(problem.kind) ? problem : []))
   const [firstProblem] = problems
   if (!firstProblem) return undefined
-  const unknownFlag = problems.every(({ kind }) => kind === 'unreachable') && ({ unknown: true } as const)
+  const unknownField = problems.every(({ kind }) => kind === 'unreachable') && ({ unknown: true } as const)
   return {
     well: false,
-    ...unknownFlag,
+    ...unknownField,
     saw: problems.map(({ says }) => says).join(' '),
     wanted,
     ...suggestionsToRemedyFields(firstProblem.next),
@@ -33,12 +33,12 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     why: 'If a share is not mounted, new backups go to the disk under it, and the older ones are out of reach. This host remembers the newest backup that it wrote to each store. One that was pruned or removed with dcosctl is not missed.',
     source,
     async ask({ stores }) {
-      const states = await stores()
+      const storeStatuses = await stores()
       const wanted = 'the newest backup that this host wrote, in each store'
-      const accessProblem = findStoreProblem(states, ['unreachable'], wanted)
+      const accessProblem = findStoreProblem(storeStatuses, ['unreachable'], wanted)
       const saw = 'none that this host wrote is missing'
       return (
-        findStoreProblem(states, ['lost'], wanted) ??
+        findStoreProblem(storeStatuses, ['lost'], wanted) ??
         (accessProblem ? { ...accessProblem, severity: 'warning' } : { well: true, saw, wanted })
       )
     },
@@ -51,11 +51,11 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     why: 'A second store helps only if it can be read, and has the backup that you need.',
     source,
     async ask({ stores }) {
-      const states = await stores()
+      const storeStatuses = await stores()
       const wanted = 'the newest good backup in every store'
-      if (states.length < 2) return { well: true, saw: 'there is no second store', wanted }
-      const saw = `no store is behind: ${states.map(({ name }) => name).join(', ')}`
-      return findStoreProblem(states, ['unreachable', 'behind', 'lost'], wanted) ?? { well: true, saw, wanted }
+      if (storeStatuses.length < 2) return { well: true, saw: 'there is no second store', wanted }
+      const saw = `no store is behind: ${storeStatuses.map(({ name }) => name).join(', ')}`
+      return findStoreProblem(storeStatuses, ['unreachable', 'behind', 'lost'], wanted) ?? { well: true, saw, wanted }
     },
   },
   {

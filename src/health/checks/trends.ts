@@ -31,16 +31,16 @@ interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
   judge(readings: readonly MetricsReading[], limit: number, earlier: readonly MetricsReading[]): TrendResult | undefined
 }
 
-const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): HealthCheck => ({
-  ...check,
+const defineTrendCheck = ({ wanted, remedy, judge, ...checkFields }: TrendCheck): HealthCheck => ({
+  ...checkFields,
   remedy,
   overTime: true,
-  async ask(cluster, limit) {
-    const { since, earlier } = await splitReadingsByPeriod(cluster)
+  async ask(dataSource, limit) {
+    const { since, earlier } = await splitReadingsByPeriod(dataSource)
     const verdict = since.length < 2 ? undefined : judge(since, limit, earlier)
     if (!verdict) {
-      const suggestion = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
-      return { well: false, saw: 'nothing to compare with', wanted, remedy: suggestion, severity: 'note' }
+      const recordHint = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
+      return { well: false, saw: 'nothing to compare with', wanted, remedy: recordHint, severity: 'note' }
     }
     const saw = `${verdict.saw} in ${formatDuration(Math.round(getMinutesBetweenReadings(since)) * 60)}`
     return verdict.isWorse ? { well: false, saw, wanted, remedy } : { well: true, saw, wanted }
@@ -52,9 +52,9 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...check }: TrendCheck): Heal
  * limit.
  */
 const limitEventCount =
-  (event: Parameters<typeof countTaskOrAgentEvents>[1], describe: (count: number) => string): TrendCheck['judge'] =>
+  (eventKind: Parameters<typeof countTaskOrAgentEvents>[1], describe: (count: number) => string): TrendCheck['judge'] =>
   (readings, limit) => {
-    const count = countTaskOrAgentEvents(readings, event)
+    const count = countTaskOrAgentEvents(readings, eventKind)
     return count === undefined ? undefined : { saw: describe(count), isWorse: count > limit }
   }
 
@@ -71,8 +71,8 @@ function measureTaskFailures(recentReadings: readonly MetricsReading[], olderRea
     const failedCount = countFailedTasks(readings, isKilledCounted)
     return failedCount === undefined ? [] : [failedCount / Math.max(1, getMinutesBetweenReadings(readings))]
   }
-  const rates = baseline.slice(1).flatMap((reading, index) => aMinute([baseline[index] ?? reading, reading]))
-  const usual = rates.toSorted((a, b) => a - b)[Math.floor(rates.length / 2)] ?? 0
+  const baselineRates = baseline.slice(1).flatMap((reading, index) => aMinute([baseline[index] ?? reading, reading]))
+  const usual = baselineRates.toSorted((a, b) => a - b)[Math.floor(baselineRates.length / 2)] ?? 0
   return { ended: countFailedTasks(recentReadings, isKilledCounted), now: aMinute(recentReadings)[0] ?? 0, usual }
 }
 
@@ -87,10 +87,10 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 5, unit: 'tasks a minute, and three times the recent median' },
     wanted: 'about as many failed, lost and killed tasks as before',
     remedy: suggest`see which apps fail:  dcosctl check apps-stay-up`,
-    judge(readings, limit, olderReadings) {
+    judge(readings, maxFailuresPerMinute, olderReadings) {
       const { ended, now, usual } = measureTaskFailures(readings, olderReadings)
       if (ended === undefined) return undefined
-      return { saw: `${ended} tasks failed, lost or killed`, isWorse: now > limit && now > 3 * usual }
+      return { saw: `${ended} tasks failed, lost or killed`, isWorse: now > maxFailuresPerMinute && now > 3 * usual }
     },
   }),
   defineTrendCheck({
@@ -103,7 +103,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 0, unit: 'lost tasks' },
     wanted: 'no lost tasks',
     remedy: suggest`look for agents that come and go:  dcosctl check agents-connected`,
-    judge: limitEventCount('lost', count => `${count} tasks lost`),
+    judge: limitEventCount('lost', lostTaskCount => `${lostTaskCount} tasks lost`),
   }),
   defineTrendCheck({
     id: 'agents-stay',
@@ -115,7 +115,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 0, unit: 'lost agents' },
     wanted: 'no lost agents, unless you took them down',
     remedy: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i removing`,
-    judge: limitEventCount('removed', count => `${count} agents lost`),
+    judge: limitEventCount('removed', lostAgentCount => `${lostAgentCount} agents lost`),
   }),
   defineTrendCheck({
     id: 'agents-return',
@@ -127,7 +127,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 0, unit: 'agents that came back' },
     wanted: 'no agents that came back, unless you restarted them',
     remedy: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i re-registered`,
-    judge: limitEventCount('returned', count => `agents came back ${count} times`),
+    judge: limitEventCount('returned', agentReturnCount => `agents came back ${agentReturnCount} times`),
   }),
   defineTrendCheck({
     id: 'services-stay-up',
@@ -139,13 +139,13 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 2, unit: 'restarts of one service' },
     wanted: 'services that keep running',
     remedy: suggest`see why it ended, on that master:  journalctl -u SERVICE`,
-    judge(readings, limit) {
+    judge(readings, maxRestarts) {
       if (readings.filter(({ starts }) => Object.keys(starts).length > 0).length < 2) return undefined
-      const flappingUnits = [...countServiceRestarts(readings)].filter(([, count]) => count > limit)
-      const summary = formatShortList(
-        flappingUnits.map(([unit, count]) => `${unit.replace(' ', ': ')} restarted ${count} times`),
+      const flappingUnits = [...countServiceRestarts(readings)].filter(([, restartCount]) => restartCount > maxRestarts)
+      const restartSummary = formatShortList(
+        flappingUnits.map(([masterAndUnit, count]) => `${masterAndUnit.replace(' ', ': ')} restarted ${count} times`),
       )
-      return { saw: summary || 'no service restarted often', isWorse: flappingUnits.length > 0 }
+      return { saw: restartSummary || 'no service restarted often', isWorse: flappingUnits.length > 0 }
     },
   }),
   defineTrendCheck({
@@ -158,12 +158,12 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 20, unit: '% more znodes a day' },
     wanted: 'about as many znodes as before',
     remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
-    judge(readings, limit) {
-      const [firstCount, lastCount] = getFirstAndLast(readings, 'znodes')
-      if (firstCount === undefined || lastCount === undefined) return undefined
-      const growth = lastCount - firstCount
-      const days = Math.max(1, getMinutesBetweenReadings(readings) / 60 / 24)
-      const isWorse = growth >= 1000 && growth * 100 > firstCount * limit * days
+    judge(readings, maxDailyPercent) {
+      const [firstZnodeCount, lastZnodeCount] = getFirstAndLast(readings, 'znodes')
+      if (firstZnodeCount === undefined || lastZnodeCount === undefined) return undefined
+      const growth = lastZnodeCount - firstZnodeCount
+      const elapsedDays = Math.max(1, getMinutesBetweenReadings(readings) / 60 / 24)
+      const isWorse = growth >= 1000 && growth * 100 > firstZnodeCount * maxDailyPercent * elapsedDays
       return { saw: `${Math.abs(growth).toLocaleString('en')} znodes ${growth < 0 ? 'fewer' : 'more'}`, isWorse }
     },
   }),
@@ -177,14 +177,14 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 2, unit: 'times as many connections or watches' },
     wanted: 'about as many connections and watches as before',
     remedy: suggest`see whose they are:  echo cons | nc MASTER 2181`,
-    judge(readings, limit) {
-      const trends = (['clients', 'watches'] as const).map(metric => {
+    judge(readings, maxGrowthFactor) {
+      const clientTrends = (['clients', 'watches'] as const).map(metric => {
         const [first, last] = getFirstAndLast(readings, metric)
         if (first === undefined || last === undefined) return undefined
-        return { saw: `${first} to ${last} ${metric}`, isWorse: last >= first + 100 && last > first * limit }
+        return { saw: `${first} to ${last} ${metric}`, isWorse: last >= first + 100 && last > first * maxGrowthFactor }
       })
-      const known = trends.flatMap(trend => trend ?? [])
-      if (known.length < trends.length) return undefined
+      const known = clientTrends.flatMap(trend => trend ?? [])
+      if (known.length < clientTrends.length) return undefined
       return { saw: `from ${known.map(({ saw }) => saw).join(', ')}`, isWorse: known.some(({ isWorse }) => isWorse) }
     },
   }),

@@ -18,22 +18,22 @@ interface LoadCheck extends Omit<HealthCheck, 'ask' | 'category'> {
 }
 
 /** Returns a check that fails if the metric exceeds the limit on any server. */
-const defineLoadCheck = ({ getValue, wanted, ...check }: LoadCheck): HealthCheck => ({
-  ...check,
+const defineLoadCheck = ({ getValue, wanted, ...checkFields }: LoadCheck): HealthCheck => ({
+  ...checkFields,
   category: 'zookeeper',
-  async ask(cluster, limit) {
-    const answers = await cluster.zookeeper()
-    const format = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${check.limit.unit}`
-    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(answers).flatMap(state => getValue(state) ?? []))
-    const messages = {
-      saw: `at most ${format(maxValue)}`,
-      wanted: `at most ${format(limit)} ${wanted}`.trim(),
-      remedy: check.remedy,
+  async ask(dataSource, limit) {
+    const counterAnswers = await dataSource.zookeeper()
+    const formatWithUnit = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${checkFields.limit.unit}`
+    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(counterAnswers).flatMap(state => getValue(state) ?? []))
+    const findingTexts = {
+      saw: `at most ${formatWithUnit(maxValue)}`,
+      wanted: `at most ${formatWithUnit(limit)} ${wanted}`.trim(),
+      remedy: checkFields.remedy,
     }
-    return evaluateRespondingNodes(answers, messages, 'dcosctl check zookeeper-quorum', state => {
-      const value = getValue(state)
+    return evaluateRespondingNodes(counterAnswers, findingTexts, 'dcosctl check zookeeper-quorum', counters => {
+      const value = getValue(counters)
       if (value === undefined) return notMeasuredWarning('this: its ZooKeeper does not report it')
-      return value <= limit ? undefined : format(value)
+      return value <= limit ? undefined : formatWithUnit(value)
     })
   },
 })
@@ -41,10 +41,10 @@ const defineLoadCheck = ({ getValue, wanted, ...check }: LoadCheck): HealthCheck
 const slowServerSuggestion = suggest`look at the disk and the load of the master:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync`
 
 const readCounter =
-  (key: string) =>
+  (counterName: string) =>
   (counters: MntrCounters): number | undefined => {
-    const text = counters.get(key)
-    return text === undefined ? undefined : Number(text)
+    const counterText = counters.get(counterName)
+    return counterText === undefined ? undefined : Number(counterText)
   }
 
 export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
@@ -100,9 +100,9 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper holds all data in memory. The more there is, the longer garbage collection, snapshots and elections take.',
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 1024, unit: 'MB' },
-    getValue: state => {
-      const bytes = readCounter('zk_approximate_data_size')(state)
-      return bytes === undefined ? undefined : Math.round(bytes / 1024 / 1024)
+    getValue: counters => {
+      const dataSizeBytes = readCounter('zk_approximate_data_size')(counters)
+      return dataSizeBytes === undefined ? undefined : Math.round(dataSizeBytes / 1024 / 1024)
     },
     wanted: 'of data',
     remedy: suggest`find who writes it:  dcosctl inspect zookeeper FILE --stats`,
@@ -125,10 +125,10 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: "Every client takes a file descriptor. When none is left, the server refuses new clients and can't write its log.",
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 80, unit: '% of its file descriptors' },
-    getValue: state => {
-      const openFiles = readCounter('zk_open_file_descriptor_count')(state)
-      const max = readCounter('zk_max_file_descriptor_count')(state)
-      return openFiles === undefined || !max ? undefined : Math.round((openFiles / max) * 100)
+    getValue: counters => {
+      const openFiles = readCounter('zk_open_file_descriptor_count')(counters)
+      const maxOpenFiles = readCounter('zk_max_file_descriptor_count')(counters)
+      return openFiles === undefined || !maxOpenFiles ? undefined : Math.round((openFiles / maxOpenFiles) * 100)
     },
     wanted: 'in use',
     remedy: `see who is connected, and raise LimitNOFILE of ${dcosUnits.zookeeper} if all of them should be`,
@@ -143,8 +143,8 @@ export const znodeSizeHealthCheck: HealthCheck = {
   why: 'ZooKeeper disconnects clients that send 1 MB or more at once. The owner of a znode that large, often Marathon, can no longer save it. This is an error at twice the limit, otherwise a warning. The sizes come from the newest backup.',
   source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#Unsafe+Options (half of jute.maxbuffer)',
   limit: { usual: 512, unit: 'KB' },
-  async ask({ newestBackups }, limit) {
-    const wanted = `at most ${limit} KB in each znode`
+  async ask({ newestBackups }, maxKib) {
+    const wanted = `at most ${maxKib} KB in each znode`
     const [newestBackup] = await newestBackups()
     const [largestZnode] = (newestBackup?.manifest.objects ?? [])
       .flatMap(({ content }) =>
@@ -155,11 +155,11 @@ export const znodeSizeHealthCheck: HealthCheck = {
       const saw = "can't tell: there is no backup that says it"
       return { well: false, saw, wanted, remedy: suggest`take a backup:  dcosctl backup`, severity: 'note' }
     }
-    const kib = largestZnode.bytes / 1024
-    const saw = `${Math.floor(kib)} KB in ${largestZnode.path}`
-    if (kib <= limit) return { well: true, saw, wanted }
+    const largestKib = largestZnode.bytes / 1024
+    const saw = `${Math.floor(largestKib)} KB in ${largestZnode.path}`
+    if (largestKib <= maxKib) return { well: true, saw, wanted }
     const remedy = suggest`see what else is large there:  dcosctl inspect zookeeper FILE --stats`
-    return { well: false, saw, wanted, remedy, ...(kib < 2 * limit && { severity: 'warning' }) }
+    return { well: false, saw, wanted, remedy, ...(largestKib < 2 * maxKib && { severity: 'warning' }) }
   },
 }
 

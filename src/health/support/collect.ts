@@ -47,21 +47,21 @@ interface Source {
 
 export async function collectSupportFiles(
   ctx: ClusterContext,
-  period: LogPeriod,
-  secrets: readonly string[],
+  logPeriod: LogPeriod,
+  secretsToRedact: readonly string[],
 ): Promise<readonly SupportFile[]> {
   const sources = [
     ...clusterSources(ctx),
     ...(await runSources(ctx)),
-    ...listMasterNames(ctx).flatMap(masterSources(ctx, period)),
+    ...listMasterNames(ctx).flatMap(masterSources(ctx, logPeriod)),
   ]
   return Promise.all(
     sources.map(async ({ name, read }): Promise<SupportFile> => {
       try {
-        return { name, ...redactSecrets(await read(), secrets) }
+        return { name, ...redactSecrets(await read(), secretsToRedact) }
       } catch (error) {
         const problem = errorMessage(error)
-        return { name, problem, ...redactSecrets(`Not available: ${problem}\n`, secrets) }
+        return { name, problem, ...redactSecrets(`Not available: ${problem}\n`, secretsToRedact) }
       }
     }),
   )
@@ -73,30 +73,30 @@ const formatCounters = (counters: MntrCounters): string =>
 const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
 
 function clusterSources(ctx: ClusterContext): readonly Source[] {
-  const { notify: _, hooks: _hooks, ...file } = ctx.file
+  const { notify: _, hooks: _hooks, ...shareableConfig } = ctx.file
   return [
     { name: 'versions.txt', read: () => describeVersions(ctx) },
     { name: 'status.txt', read: async () => `${formatStatusPage(await getClusterStatus(ctx), new Date())}\n` },
     {
       name: 'checks.txt',
       async read() {
-        const checks = await runHealthChecks(ctx, selectHealthChecks(undefined, true))
-        return `${formatCheckTable(checks, false)}\n`
+        const checkResults = await runHealthChecks(ctx, selectHealthChecks(undefined, true))
+        return `${formatCheckTable(checkResults, false)}\n`
       },
     },
     // Include the cluster file without its `notify` section, because notification URLs are secrets too.
-    { name: 'cluster-file.json', read: async () => formatJson(file) },
+    { name: 'cluster-file.json', read: async () => formatJson(shareableConfig) },
   ]
 }
 
 async function describeVersions(ctx: ClusterContext): Promise<string> {
-  const query = async (name: string, question: Promise<string | undefined>): Promise<string> =>
-    `${name}: ${await question.catch(errorMessage)}`
-  const masters = listMasterNames(ctx).flatMap(node => [
-    query(`Mesos on ${node}`, fetchMesosVersion(createNodeServiceHttpClient(ctx, node, 'mesos'))),
-    query(
+  const formatVersionLine = async (serviceLabel: string, question: Promise<string | undefined>): Promise<string> =>
+    `${serviceLabel}: ${await question.catch(errorMessage)}`
+  const masterVersionLines = listMasterNames(ctx).flatMap(node => [
+    formatVersionLine(`Mesos on ${node}`, fetchMesosVersion(createNodeServiceHttpClient(ctx, node, 'mesos'))),
+    formatVersionLine(
       `Marathon on ${node}`,
-      fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon')).then(info => info.version),
+      fetchMarathonInfo(createNodeServiceHttpClient(ctx, node, 'marathon')).then(marathonInfo => marathonInfo.version),
     ),
   ])
   const localVersions = [
@@ -104,7 +104,7 @@ async function describeVersions(ctx: ClusterContext): Promise<string> {
     `Node.js: ${process.version}`,
     `control host: ${type()} ${release()}`,
   ]
-  return `${[...localVersions, ...(await Promise.all(masters))].join('\n')}\n`
+  return `${[...localVersions, ...(await Promise.all(masterVersionLines))].join('\n')}\n`
 }
 
 /**
@@ -115,10 +115,10 @@ async function runSources({ file }: ClusterContext): Promise<readonly Source[]> 
   const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
   const latest = runs.findLast(run => 'unreadable' in run || ('state' in run && run.state.plan.onFailure === 'pause'))
   const journal = latest && { name: `${latest.run}.jsonl`, read: () => readFile(getJournalPath(latest.folder), 'utf8') }
-  const logs = runs
+  const debugLogSources = runs
     .filter(run => run === latest || run === runs.at(-1))
     .map(({ run, folder }) => ({ name: `${run}.log`, read: () => readDebugLog(folder) }))
-  return journal ? [journal, ...logs] : logs
+  return journal ? [journal, ...debugLogSources] : debugLogSources
 }
 
 /** Only this many bytes from the end of each log are kept. */
@@ -130,25 +130,25 @@ const hostScript = `uptime; free -m; df -h; systemctl --no-pager --all list-unit
 const masterSources =
   (ctx: ClusterContext, { since, until }: LogPeriod) =>
   (node: NodeName): readonly Source[] => {
-    const run = async (script: string, ...args: readonly string[]): Promise<string> => {
+    const runRootScript = async (script: string, ...args: readonly string[]): Promise<string> => {
       const host = await ctx.hosts.host(node)
-      const { stdout, ...outcome } = await host.run(script, {
+      const { stdout, ...scriptOutcome } = await host.run(script, {
         purpose: 'collecting for support',
         runAs: 'root',
         args,
         timeoutMs: 60_000,
       })
-      if (outcome.exit !== 0 && stdout === '') throw new OperationError(formatScriptFailureReason(outcome))
+      if (scriptOutcome.exit !== 0 && stdout === '') throw new OperationError(formatScriptFailureReason(scriptOutcome))
       return stdout
     }
-    const times = [since, until].map(time => String(Math.floor(time.getTime() / 1000)))
+    const periodArguments = [since, until].map(periodBound => String(Math.floor(periodBound.getTime() / 1000)))
     const logs = [dcosUnits.zookeeper, dcosUnits.mesosMaster, dcosUnits.marathon, dcosUnits.metronome].map(unit => ({
       name: `${node}/${unit}.log`,
-      read: () => run(logScript, '-u', unit, ...times),
+      read: () => runRootScript(logScript, '-u', unit, ...periodArguments),
     }))
     return [
-      { name: `${node}/host.txt`, read: () => run(hostScript) },
-      { name: `${node}/checks.txt`, read: () => run(runDcosChecksScript) },
+      { name: `${node}/host.txt`, read: () => runRootScript(hostScript) },
+      { name: `${node}/checks.txt`, read: () => runRootScript(runDcosChecksScript) },
       {
         name: `${node}/exhibitor.json`,
         read: async () => formatJson(await fetchExhibitorStatus(createNodeServiceHttpClient(ctx, node, 'exhibitor'))),
@@ -159,6 +159,6 @@ const masterSources =
         read: async () => formatJson(await fetchMasterMetrics(createNodeServiceHttpClient(ctx, node, 'mesos'))),
       },
       ...logs,
-      { name: `${node}/kernel.log`, read: () => run(logScript, '-k', '--quiet', ...times) },
+      { name: `${node}/kernel.log`, read: () => runRootScript(logScript, '-k', '--quiet', ...periodArguments) },
     ]
   }

@@ -23,31 +23,31 @@ import { collectSupportFiles, type LogPeriod, type SupportFile } from './collect
  */
 export async function writeSupportArchive(
   ctx: ClusterContext,
-  period: LogPeriod,
-  folder: string,
+  logPeriod: LogPeriod,
+  outputFolder: string,
   recipients: readonly string[] = [],
 ): Promise<{ readonly file: string }> {
   const { file } = ctx
   const readers = recipients.length > 0 ? recipients : file.encryption === 'none' ? [] : (file.encryption ?? [])
   assertValidRecipients(readers)
-  const files = await collectSupportFiles(ctx, period, await listKnownSecrets(file, process.env))
+  const files = await collectSupportFiles(ctx, logPeriod, await listKnownSecrets(file, process.env))
   const now = new Date()
-  const name = `dcosctl-support-${file.cluster.name}-${now.toISOString().slice(0, 19).replaceAll(':', '')}Z`
-  const { ending, bytes } = await packSupportArchive(files, name, readers, now)
-  const path = join(folder, name + ending)
+  const archiveName = `dcosctl-support-${file.cluster.name}-${now.toISOString().slice(0, 19).replaceAll(':', '')}Z`
+  const { ending, bytes } = await packSupportArchive(files, archiveName, readers, now)
+  const archivePath = join(outputFolder, archiveName + ending)
   writeStderr(`${formatArchiveContents(files)}\n\n`)
   if (readers.length === 0)
     writeStderr('Whoever gets this archive can read it. To encrypt it for somebody:  --recipient age1…\n')
   if (canPromptUser()) {
-    const answer = await promptUser(`Press Enter to write ${path}, or Ctrl-C to stop: `)
-    if (answer === undefined) throw refusedError('You stopped before the archive was written.')
+    const promptReply = await promptUser(`Press Enter to write ${archivePath}, or Ctrl-C to stop: `)
+    if (promptReply === undefined) throw refusedError('You stopped before the archive was written.')
   }
   try {
-    await writeFileAtomically(path, bytes, 0o600)
+    await writeFileAtomically(archivePath, bytes, 0o600)
   } catch (error) {
     throw usageError(`The archive can't be written: ${errorMessage(error)}.`)
   }
-  return { file: path }
+  return { file: archivePath }
 }
 
 /**
@@ -83,12 +83,12 @@ const maxArchiveBytes = 1024 * 1024 * 1024
 /** Packs the files, encrypted if there are recipients. */
 async function packSupportArchive(
   files: readonly SupportFile[],
-  folder: string,
+  topFolderName: string,
   recipients: readonly string[],
   now: Date,
 ): Promise<{ readonly ending: string; readonly bytes: Uint8Array }> {
   const tar = pack()
-  for (const { name, text } of files) tar.entry({ name: `${folder}/${name}`, mode: 0o600, mtime: now }, text)
+  for (const { name, text } of files) tar.entry({ name: `${topFolderName}/${name}`, mode: 0o600, mtime: now }, text)
   tar.finalize()
   const small = compressStream(bytesToStream(await readStreamToBuffer(tar, maxArchiveBytes)))
   if (recipients.length === 0) return { ending: '.tar.zst', bytes: await readStreamToBuffer(small, maxArchiveBytes) }

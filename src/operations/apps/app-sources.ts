@@ -38,27 +38,27 @@ interface AppFiles extends AppsAndGroups<AppInFile> {
  * @throws DcosctlError USAGE if there are none, or two have the same id
  */
 export async function readAppFiles(paths: readonly string[]): Promise<AppFiles> {
-  const apps = new Map<string, AppInFile>()
-  const groups = new Map<string, GroupSettings>()
-  const files = await readDefinitionFiles(paths)
-  const emptyFiles = files.filter(isEmptyDefinitionFile).map(({ file }) => file)
-  for (const { file, text, encoding, value } of files) {
-    const contents = parseAppsAndGroups(value, file)
+  const appsById = new Map<string, AppInFile>()
+  const groupsById = new Map<string, GroupSettings>()
+  const parsedFiles = await readDefinitionFiles(paths)
+  const emptyFiles = parsedFiles.filter(isEmptyDefinitionFile).map(({ file }) => file)
+  for (const { file, text, encoding, value } of parsedFiles) {
+    const appsAndGroups = parseAppsAndGroups(value, file)
     const source = { file: resolve(file), sha256: hashDefinitionFile({ text, encoding }) }
-    for (const app of contents.apps) {
-      const duplicate = apps.get(app.id)
+    for (const app of appsAndGroups.apps) {
+      const earlierApp = appsById.get(app.id)
       // Marathon's own responses can list an app twice, so allow identical duplicates in one file.
-      if (duplicate && !(duplicate.file === source.file && isDeepStrictEqual(duplicate.definition, app.definition)))
+      if (earlierApp && !(earlierApp.file === source.file && isDeepStrictEqual(earlierApp.definition, app.definition)))
         throw usageError(
-          `${app.id} is defined more than once: ${duplicate.file}, ${source.file}.`,
+          `${app.id} is defined more than once: ${earlierApp.file}, ${source.file}.`,
           'remove one of the definitions',
         )
-      apps.set(app.id, { ...app, ...source })
+      appsById.set(app.id, { ...app, ...source })
     }
-    for (const group of contents.groups) groups.set(group.id, { ...groups.get(group.id), ...group })
+    for (const group of appsAndGroups.groups) groupsById.set(group.id, { ...groupsById.get(group.id), ...group })
   }
-  if (apps.size + groups.size === 0) throw noAppDefinitionsError(paths, emptyFiles)
-  return { apps: [...apps.values()], groups: [...groups.values()], emptyFiles }
+  if (appsById.size + groupsById.size === 0) throw noAppDefinitionsError(paths, emptyFiles)
+  return { apps: [...appsById.values()], groups: [...groupsById.values()], emptyFiles }
 }
 
 /** Returns one sentence that names the files, or none if there are none. */
@@ -80,23 +80,23 @@ export async function fetchLiveApps(ctx: ClusterContext): Promise<readonly AppOr
   return listAppsAndPods(await fetchRootGroup(marathon))
 }
 
-export const isAppFilePath = (name: string): boolean => name !== 'live' && existsSync(name)
+export const isAppFilePath = (sourceName: string): boolean => sourceName !== 'live' && existsSync(sourceName)
 
 /**
- * Loads definitions from `name`, which is `live`, a path, or the name of a backup.
+ * Loads definitions from `sourceName`, which is `live`, a path, or the name of a backup.
  * @throws DcosctlError
  */
 export async function loadAppsFromSource(
   ctx: ClusterContext,
-  name: string,
+  sourceName: string,
   identity: string | undefined,
 ): Promise<AppsAndGroups | MarathonAppsGroupsAndSettings> {
-  if (name === 'live') return fetchLiveMarathonState(ctx)
-  if (isAppFilePath(name)) return readAppFiles([name])
-  const location = await findStoreThatHasBackup(ctx, name)
-  const storeContext = getContextForStore(ctx, location.store)
+  if (sourceName === 'live') return fetchLiveMarathonState(ctx)
+  if (isAppFilePath(sourceName)) return readAppFiles([sourceName])
+  const backupLocation = await findStoreThatHasBackup(ctx, sourceName)
+  const storeContext = getContextForStore(ctx, backupLocation.store)
   const store = await storeContext.store()
-  const backup = await loadBackupManifest(storeContext, location.backup)
+  const backup = await loadBackupManifest(storeContext, backupLocation.backup)
   return flattenGroupTree(
     await readBackedUpRootGroup(ctx, pinBackupObjectByName(store.where, backup, 'marathon/groups.json', { identity })),
   )

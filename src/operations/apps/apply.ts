@@ -43,21 +43,21 @@ export async function planAppsApply(
   const { prune, strategy = 'rolling' } = flags
   if (flags.canary !== undefined && strategy !== 'canary') throw usageError('--canary needs --strategy canary.')
   const canaryOf = strategy === 'canary' ? parseCanarySize(flags.canary ?? '1') : undefined
-  const contents = await readAppFiles(paths)
-  const emptyFiles = describeEmptyFiles(contents.emptyFiles)
+  const desiredState = await readAppFiles(paths)
+  const emptyFiles = describeEmptyFiles(desiredState.emptyFiles)
   if (emptyFiles.length > 0 && prune !== undefined)
     throw usageError(
       [...emptyFiles, '--prune would delete the apps that belong there.'],
       'write the definitions again',
       'or, to delete those apps, remove their files',
     )
-  if (contents.apps.length === 0 && prune !== undefined)
+  if (desiredState.apps.length === 0 && prune !== undefined)
     throw usageError(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
   const liveState = await fetchLiveMarathonState(ctx)
-  const desiredApps = addOwnAndInheritedDependencies(contents.apps, [...liveState.groups, ...contents.groups])
+  const desiredApps = addOwnAndInheritedDependencies(desiredState.apps, [...liveState.groups, ...desiredState.groups])
   const liveApps = liveState.apps
-  const groups = planGroupChanges(contents, liveState, 'overwrite')
-  const settings = withEnforceRoleOfGroups(liveState.settings, groups.before)
+  const groupChanges = planGroupChanges(desiredState, liveState, 'overwrite')
+  const settings = withEnforceRoleOfGroups(liveState.settings, groupChanges.before)
   const files = new Map(desiredApps.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
   const affectedApps = liveApps.filter(({ id }) => files.has(id) || (prune !== undefined && isWithinGroup(id, prune)))
   assertNoUnfinishedDeployment(affectedApps, liveApps)
@@ -71,14 +71,14 @@ export async function planAppsApply(
     runbook: 'apply-apps',
     title: `Deploy ${desiredApps.length} ${desiredApps.length === 1 ? 'app' : 'apps'} to ${cluster.name} from ${paths.join(', ')}`,
     origin: 'the files',
-    sourceOf: id => {
-      const source = files.get(id)
-      if (!source) throw refusedError(`No file defines ${id}.`)
-      return source
+    sourceOf: appId => {
+      const appSource = files.get(appId)
+      if (!appSource) throw refusedError(`No file defines ${appId}.`)
+      return appSource
     },
     blueGreen: replacedApps.length === 0 ? undefined : planBlueGreen(replacedApps, desiredApps, liveApps, canaryOf),
     mode,
-    groups,
+    groups: groupChanges,
     rollBack: true,
     accepted: [],
     timeouts: getGateTimeouts(ctx.file),
@@ -126,26 +126,26 @@ function planBlueGreen(
   replacedApps: readonly ComparedApp[],
   desiredApps: readonly AppOrPod[],
   liveApps: readonly AppOrPod[],
-  canaryOf: ((instances: number) => number) | undefined,
+  canaryOf: ((totalInstances: number) => number) | undefined,
 ): ReadonlyMap<string, BlueGreenOptions> {
   const balancers = findMarathonLbApps(liveApps)
   if (balancers.length === 0)
     throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
-  const find = (apps: readonly AppOrPod[], id: string) => apps.find(app => app.id === id)
-  const reasons = replacedApps.flatMap(({ id, instancesNow }) => {
-    const desiredApp = find(desiredApps, id)
-    const liveApp = find(liveApps, id)
-    const reason =
+  const findAppById = (apps: readonly AppOrPod[], appId: string) => apps.find(app => app.id === appId)
+  const obstacles = replacedApps.flatMap(({ id, instancesNow }) => {
+    const desiredApp = findAppById(desiredApps, id)
+    const liveApp = findAppById(liveApps, id)
+    const obstacle =
       (desiredApp && liveApp && findBlueGreenObstacle(desiredApp, liveApp, liveApps)) ??
-      (find(liveApps, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
+      (findAppById(liveApps, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
       (canaryOf && canaryOf(instancesNow) >= instancesNow
         ? `a canary of ${canaryOf(instancesNow)} would get all traffic: ${instancesNow} run now`
         : undefined)
-    return reason === undefined ? [] : [`${id}: ${reason}`]
+    return obstacle === undefined ? [] : [`${id}: ${obstacle}`]
   })
-  if (reasons.length > 0)
+  if (obstacles.length > 0)
     throw refusedError(
-      `Two versions can't run side by side. ${reasons.join('. ')}.`,
+      `Two versions can't run side by side. ${obstacles.join('. ')}.`,
       'use --strategy rolling for these',
     )
   const buildOptions = (instancesNow: number): BlueGreenOptions => ({ canary: canaryOf?.(instancesNow), balancers })
@@ -156,13 +156,13 @@ function planBlueGreen(
  * Parses `--canary` into a function from total instances to canary instances.
  * @throws DcosctlError USAGE
  */
-function parseCanarySize(text: string): (instances: number) => number {
-  const [, digits = '', percent] = /^(\d{1,5})(%?)$/.exec(text) ?? []
+function parseCanarySize(text: string): (totalInstances: number) => number {
+  const [, digits = '', percentSign] = /^(\d{1,5})(%?)$/.exec(text) ?? []
   const amount = Number(digits)
-  if (amount === 0 || (percent && amount > 99))
+  if (amount === 0 || (percentSign && amount > 99))
     throw usageError(
       `--canary ${text} is neither a number of instances nor a share.`,
       'such as --canary 2 or --canary 10%',
     )
-  return instances => (percent ? Math.max(1, Math.floor((instances * amount) / 100)) : amount)
+  return totalInstances => (percentSign ? Math.max(1, Math.floor((totalInstances * amount) / 100)) : amount)
 }

@@ -53,8 +53,8 @@ export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {
       throw new OperationError('it has ended meanwhile, and nothing was undone')
     const { marathon } = await findMarathonLeader(ctx)
     await (how === 'stop' ? cancelDeploymentWithoutRollback : rollBackDeployment)(marathon, deployment)
-    for (const change of changes)
-      await waitForAppDeployments(ctx, { ...change, within }, stepContext).catch((error: unknown) => {
+    for (const affectedApp of changes)
+      await waitForAppDeployments(ctx, { ...affectedApp, within }, stepContext).catch((error: unknown) => {
         throw error instanceof DeploymentStalledError ? new OperationError(error.saw) : error
       })
     return how === 'stop' ? 'it is stopped' : 'it is rolled back'

@@ -32,32 +32,32 @@ const lists = [
 export function findDefinitions(
   top: DefinitionValueWithPath,
   group?: string,
-  listedAs?: FoundDefinition['kind'],
+  fallbackKind?: FoundDefinition['kind'],
 ): readonly FoundDefinition[] {
-  if (Array.isArray(top.value)) return top.items.flatMap(item => findDefinitions(item, group))
+  if (Array.isArray(top.value)) return top.items.flatMap(arrayElement => findDefinitions(arrayElement, group))
   // GET /v2/apps/ID wraps an app in `app`, and a group's list wraps a pod in `spec`.
-  for (const wrapper of ['app', 'spec'])
-    if (top.at(wrapper, 'id').isThere) return findDefinitions(top.at(wrapper), group)
-  const name = top.at('id').text
-  const id = name ? toAbsoluteAppId(name, group) : ''
-  const kind = detectKind(top) ?? listedAs
+  for (const wrapperKey of ['app', 'spec'])
+    if (top.at(wrapperKey, 'id').isThere) return findDefinitions(top.at(wrapperKey), group)
+  const declaredId = top.at('id').text
+  const id = declaredId ? toAbsoluteAppId(declaredId, group) : ''
+  const kind = detectKind(top) ?? fallbackKind
   if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
   // An object without an id is no group, but only a list, like the response to GET /v2/apps, or another program's file.
   const isList = !top.at('id').isThere && group === undefined
-  const children = lists.flatMap(([list, itemKind]) =>
+  const childDefinitions = lists.flatMap(([list, itemKind]) =>
     top.at(list).items.flatMap(item => (isList ? findDefinitions(item) : findDefinitions(item, id || group, itemKind))),
   )
-  return isList ? children : [{ kind, id, top, group }, ...children]
+  return isList ? childDefinitions : [{ kind, id, top, group }, ...childDefinitions]
 }
 
 /**
  * Detects from its fields whether a definition is an app, a pod or a group. An id alone is not enough: Metronome jobs
  * have ids too.
  */
-function detectKind(root: DefinitionValueWithPath): FoundDefinition['kind'] | undefined {
-  const hasAnyField = (...names: readonly string[]) => names.some(name => root.at(name).isThere)
-  if (lists.some(([list]) => Array.isArray(root.at(list).value))) return 'group'
-  if (root.at('containers').items.length > 0) return 'pod'
+function detectKind(definition: DefinitionValueWithPath): FoundDefinition['kind'] | undefined {
+  const hasAnyField = (...fieldNames: readonly string[]) => fieldNames.some(name => definition.at(name).isThere)
+  if (lists.some(([listKey]) => Array.isArray(definition.at(listKey).value))) return 'group'
+  if (definition.at('containers').items.length > 0) return 'pod'
   if (hasAnyField('cmd', 'args', 'container', 'cpus', 'mem', 'instances', 'fetch', 'uris')) return 'app'
   if (!hasAnyField('id')) return undefined
   if (hasAnyField('containers')) return 'pod'

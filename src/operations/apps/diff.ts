@@ -35,7 +35,7 @@ export async function diffAppSources(
   if (isAppFilePath(oldSource) && isAppFilePath(newSource))
     return diffApps(await readAppFiles([oldSource]), await readAppFiles([newSource]))
   // Detect a mistyped path: no backup has such a name, and a cluster error would hide the typo.
-  const missingPath = [oldSource, newSource].find(name => /\/|\.(json|ya?ml)$/.test(name) && !isAppFilePath(name))
+  const missingPath = [oldSource, newSource].find(source => /\/|\.(json|ya?ml)$/.test(source) && !isAppFilePath(source))
   return withCluster(flags, async ctx =>
     diffApps(
       await loadAppsFromSource(ctx, oldSource, flags.identity),
@@ -58,28 +58,28 @@ type Side = AppsAndGroups & { readonly settings?: MarathonSettings }
  */
 const mayBeApiResponse = ({ kind, definition }: AppOrPod): boolean =>
   (kind === 'app' ? ['backoffFactor', 'upgradeStrategy', 'requirePorts'] : ['executorResources']).every(
-    name => name in definition,
+    fieldName => fieldName in definition,
   ) || definition.version !== undefined
 
 /** Returns the fields in which `newApp` requests a service port that `oldApp` doesn't have. */
 function findFieldsWithNewPorts(oldApp: AppOrPod, newApp: AppOrPod): readonly string[] {
   if (mayBeApiResponse(newApp)) return []
-  const portsOf = ({ kind, definition }: AppOrPod) => getServicePorts(normalizeDefinition(kind, definition))
-  const knownPorts = new Set([0, ...portsOf(oldApp).map(({ number }) => number)])
-  return portsOf(newApp).flatMap(({ number, path }) => (knownPorts.has(number) ? [] : String(path[0])))
+  const listPorts = ({ kind, definition }: AppOrPod) => getServicePorts(normalizeDefinition(kind, definition))
+  const knownPorts = new Set([0, ...listPorts(oldApp).map(({ number }) => number)])
+  return listPorts(newApp).flatMap(({ number, path }) => (knownPorts.has(number) ? [] : String(path[0])))
 }
 
 /** Fills in each app's default role. Group settings that `side` lacks are taken from the other side of the diff. */
 function withResolvedRoles(side: Side, otherSide: Side): readonly AppOrPod[] {
   const known = side.settings ?? otherSide.settings
   const settings = withEnforceRoleOfGroups(known ?? defaultMarathonSettings, [...otherSide.groups, ...side.groups])
-  const responseIds = new Set(otherSide.apps.filter(mayBeApiResponse).map(({ id }) => id))
+  const apiResponseAppIds = new Set(otherSide.apps.filter(mayBeApiResponse).map(({ id }) => id))
   return side.apps.map(app => {
-    const isKnown =
+    const isRoleKnown =
       known !== undefined ||
-      !(responseIds.has(app.id) || mayBeApiResponse(app)) ||
+      !(apiResponseAppIds.has(app.id) || mayBeApiResponse(app)) ||
       settings.enforceRole.get(getAncestorGroupIds(app.id)[0] ?? '')
-    const role = app.definition.role ?? (isKnown ? getAllowedRoles(app.id, settings)[0] : null)
+    const role = app.definition.role ?? (isRoleKnown ? getAllowedRoles(app.id, settings)[0] : null)
     return { ...app, definition: { ...app.definition, role } }
   })
 }
@@ -87,14 +87,14 @@ function withResolvedRoles(side: Side, otherSide: Side): readonly AppOrPod[] {
 function changedGroups(oldSide: Side, newSide: Side): AppsDiff['changed'] {
   const newGroups = new Map(newSide.groups.map(group => [group.id, group]))
   return oldSide.groups
-    .map(group => ({ id: group.id, fields: diffGroupSettings(group, newGroups.get(group.id) ?? group) }))
+    .map(oldGroup => ({ id: oldGroup.id, fields: diffGroupSettings(oldGroup, newGroups.get(oldGroup.id) ?? oldGroup) }))
     .filter(({ fields }) => fields.length > 0)
 }
 
 export function diffApps(oldSide: Side, newSide: Side): AppsDiff {
   const oldApps = withResolvedRoles(oldSide, newSide)
   const newApps = withResolvedRoles(newSide, oldSide)
-  const settings = oldSide.settings ?? newSide.settings
+  const marathonSettings = oldSide.settings ?? newSide.settings
   const oldById = byId(oldApps)
   const newById = byId(newApps)
   const changedApps = oldApps.flatMap(oldApp => {
@@ -102,7 +102,7 @@ export function diffApps(oldSide: Side, newSide: Side): AppsDiff {
     const newApp = newById.get(id)
     if (!newApp) return []
     if (newApp.kind !== kind) return [{ id, fields: ['kind'] }]
-    const changedFields = diffDefinitionFields(kind, newApp.definition, definition, settings)
+    const changedFields = diffDefinitionFields(kind, newApp.definition, definition, marathonSettings)
     const fields = [...new Set([...changedFields, ...findFieldsWithNewPorts(oldApp, newApp)])].toSorted()
     return fields.length > 0 ? [{ id, fields }] : []
   })

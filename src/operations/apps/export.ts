@@ -18,10 +18,10 @@ import { fetchLiveMarathonState } from './app-sources.ts'
  */
 export const buildAppExportFiles = (
   { apps, settings }: MarathonAppsGroupsAndSettings,
-  group: string,
+  groupId: string,
 ): readonly { path: string; text: string }[] =>
   apps
-    .filter(({ id }) => isWithinGroup(id, group))
+    .filter(({ id }) => isWithinGroup(id, groupId))
     .map(({ kind, id, definition }) => ({
       path: `${id.slice(1)}.json`,
       text: `${JSON.stringify(stripDefinitionDefaults(kind, definition, settings), null, 2)}\n`,
@@ -31,10 +31,10 @@ export const buildAppExportFiles = (
  * Checks that an exported file stays inside the folder.
  * @throws DcosctlError USAGE if a symlink would put the file outside the folder
  */
-async function assertNoEscapingLinks(folder: string, path: string): Promise<void> {
-  const parts = path.split('/')
-  for (const length of parts.keys()) {
-    const ancestor = join(folder, ...parts.slice(0, length))
+async function assertNoEscapingLinks(folder: string, relativePath: string): Promise<void> {
+  const pathSegments = relativePath.split('/')
+  for (const depth of pathSegments.keys()) {
+    const ancestor = join(folder, ...pathSegments.slice(0, depth))
     if (await resolvesOutsideFolder(folder, ancestor))
       throw usageError(`${ancestor} is a link that leads out of ${folder}.`, 'remove the link, then try again')
   }
@@ -44,16 +44,16 @@ async function assertNoEscapingLinks(folder: string, path: string): Promise<void
  * Writes the files and returns their paths. Files of deleted apps are kept, because git shows them.
  * @throws DcosctlError USAGE if the group has no app
  */
-export async function exportApps(ctx: ClusterContext, folder: string, group: string): Promise<readonly string[]> {
-  const files = buildAppExportFiles(await fetchLiveMarathonState(ctx), group)
+export async function exportApps(ctx: ClusterContext, folder: string, groupId: string): Promise<readonly string[]> {
+  const files = buildAppExportFiles(await fetchLiveMarathonState(ctx), groupId)
   if (files.length === 0)
-    throw usageError(`Marathon has no app and no pod in ${group}.`, suggest`see all apps:  dcos marathon app list`)
+    throw usageError(`Marathon has no app and no pod in ${groupId}.`, suggest`see all apps:  dcos marathon app list`)
   for (const { path, text } of files) {
-    const file = join(folder, path)
+    const filePath = join(folder, path)
     await assertNoEscapingLinks(folder, path)
-    await mkdir(dirname(file), { recursive: true })
+    await mkdir(dirname(filePath), { recursive: true })
     // Make the file private: definitions often contain secrets that nobody noticed.
-    await writeFileAtomically(file, text, 0o600)
+    await writeFileAtomically(filePath, text, 0o600)
   }
   return files.map(({ path }) => join(folder, path))
 }

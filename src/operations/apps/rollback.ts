@@ -22,16 +22,16 @@ import { blueGreenReplacedVersionLabel, findMarathonLbApps, getAppLabel } from '
  */
 export async function planAppRollback(ctx: ClusterContext, app: string): Promise<DcosPlan> {
   const { marathon } = await findMarathonLeader(ctx)
-  const nextApp = await fetchCurrentDefinition(marathon, 'app', getNextVersionAppId(app))
-  const version = nextApp && getAppLabel(nextApp, blueGreenReplacedVersionLabel)
-  if (!nextApp || version === undefined)
+  const newVersionApp = await fetchCurrentDefinition(marathon, 'app', getNextVersionAppId(app))
+  const version = newVersionApp && getAppLabel(newVersionApp, blueGreenReplacedVersionLabel)
+  if (!newVersionApp || version === undefined)
     throw refusedError(
       `${app} has no unfinished deployment.`,
       suggest`return to its version in a backup:  dcosctl restore BACKUP --only ${`marathon:${app}`} --how overwrite --plan`,
       suggest`or deploy its file:  dcosctl apps apply FILE`,
     )
   const balancers = findMarathonLbApps(await fetchLiveApps(ctx))
-  const underWay = await findDeploymentsAffecting(marathon, 'app', getNextVersionAppId(app))
+  const activeDeployments = await findDeploymentsAffecting(marathon, 'app', getNextVersionAppId(app))
   return buildAppRollbackPlan({
     cluster: ctx.file.cluster,
     app,
@@ -39,7 +39,7 @@ export async function planAppRollback(ctx: ClusterContext, app: string): Promise
     instances: getInstanceCount('app', await fetchDefinitionAtVersion(marathon, app, version)),
     // True if traffic can be moved back gradually. While the new version is still being deployed, Marathon only allows
     // removing it.
-    hasTraffic: getInstanceCount('app', nextApp) > 1 && underWay.length === 0 && balancers.length > 0,
+    hasTraffic: getInstanceCount('app', newVersionApp) > 1 && activeDeployments.length === 0 && balancers.length > 0,
     balancers,
     timing: getGateTimeouts(ctx.file).agent,
   })

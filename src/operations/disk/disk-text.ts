@@ -17,23 +17,23 @@ const usedShare = ({ bytes, free }: ReportedDisk): number =>
   bytes === 0 ? 0 : Math.round((1 - free / bytes) * 100) / 100
 
 /** Formats the report with the fullest disks first, and each disk's biggest consumers. */
-export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, colours: boolean): string {
+export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, useColours: boolean): string {
   const sortedDisks = disks.toSorted((a, b) => usedShare(b) - usedShare(a))
   const rows = sortedDisks.slice(0, maxShown).map(disk => {
     const usedText = `${Math.round(usedShare(disk) * 100)}%`
     return [
       disk.node,
       disk.mount,
-      usedShare(disk) >= nearlyFullRatio ? colourize.red(usedText, colours) : usedText,
+      usedShare(disk) >= nearlyFullRatio ? colourize.red(usedText, useColours) : usedText,
       formatBytes(disk.free),
       formatTimeUntilFull(disk.fullIn),
       formatTopUses(disk),
     ]
   })
   const hidden = disks.length - rows.length
-  const bytes = deletable.reduce((sum, item) => sum + item.bytes, 0)
-  const nodes = [...new Set(deletable.map(({ node }) => node))]
-  const notes = [
+  const deletableBytes = deletable.reduce((sum, item) => sum + item.bytes, 0)
+  const prunableNodes = [...new Set(deletable.map(({ node }) => node))]
+  const footerNotes = [
     ...(hidden > 0 ? [`Not shown: ${formatCount(hidden, 'disk')} with more free space. --json lists all.`] : []),
     ...(hasHistory
       ? []
@@ -42,14 +42,14 @@ export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, c
           suggest`Record the free space now, and again from time to time:  dcosctl check --record`,
         ]),
     deletable.length > 0
-      ? suggest`Up to ${formatBytes(bytes)} on ${formatCount(nodes.length, 'node')} can be deleted:  dcosctl disk ${nodes.length === 1 ? nodes : []} --prune --plan`
+      ? suggest`Up to ${formatBytes(deletableBytes)} on ${formatCount(prunableNodes.length, 'node')} can be deleted:  dcosctl disk ${prunableNodes.length === 1 ? prunableNodes : []} --prune --plan`
       : 'Nothing can be deleted. The limits are under `disk` in the cluster file.',
   ]
-  const head = ['node', 'disk', 'used', 'free', 'full in', 'filled by']
+  const headerRow = ['node', 'disk', 'used', 'free', 'full in', 'filled by']
   return [
-    formatTable(head, rows, [15, 12, 4, 9, 7], colours),
+    formatTable(headerRow, rows, [15, 12, 4, 9, 7], useColours),
     '',
-    ...notes.flatMap(note => wrapText(String(note), defaultWrapColumns)),
+    ...footerNotes.flatMap(note => wrapText(String(note), defaultWrapColumns)),
   ].join('\n')
 }
 

@@ -18,32 +18,32 @@ const timeoutsMs = { look: 60_000, delete: 30 * 60_000 } as const
 export const freeDiskHandler: ActionHandler<'free-disk'> = {
   async probe(action, ctx) {
     const leftovers = await mapParallel(action.nodes, maxParallelNodes, on => runDeleteScript(ctx, action, on, 'look'))
-    return leftovers.every(names => names.length === 0) ? 'in-place' : 'absent'
+    return leftovers.every(leftoverNames => leftoverNames.length === 0) ? 'in-place' : 'absent'
   },
 
   /** Deletes the items on all nodes. Continues if one node fails, because the others may be nearly full. */
   async perform(action, ctx, { signal, log }) {
     let doneCount = 0
-    const results = await mapParallel(action.nodes, maxParallelNodes, async target => {
+    const nodeResults = await mapParallel(action.nodes, maxParallelNodes, async nodeItems => {
       signal.throwIfAborted()
       try {
-        const keptNames = new Set(await runDeleteScript(ctx, action, target, 'delete'))
-        const keptItems = target.items.filter(({ name }) => keptNames.has(name))
-        const freedBytes = target.items.reduce((sum, { name, bytes }) => sum + (keptNames.has(name) ? 0 : bytes), 0)
+        const keptNames = new Set(await runDeleteScript(ctx, action, nodeItems, 'delete'))
+        const keptItems = nodeItems.items.filter(({ name }) => keptNames.has(name))
+        const freedBytes = nodeItems.items.reduce((sum, { name, bytes }) => sum + (keptNames.has(name) ? 0 : bytes), 0)
         return {
           freedBytes,
-          deletedCount: target.items.length - keptItems.length,
-          keptItems: keptItems.map(item => `${target.node} ${formatItem(item)}`),
+          deletedCount: nodeItems.items.length - keptItems.length,
+          keptItems: keptItems.map(keptItem => `${nodeItems.node} ${formatItem(keptItem)}`),
         }
       } catch (error) {
-        return { failed: `${target.node}: ${errorMessage(error)}` }
+        return { failed: `${nodeItems.node}: ${errorMessage(error)}` }
       } finally {
         log(`${++doneCount} of ${formatCount(action.nodes.length, 'node')}`)
       }
     })
-    const failures = results.flatMap(result => ('failed' in result ? [result.failed] : []))
+    const failures = nodeResults.flatMap(nodeResult => ('failed' in nodeResult ? [nodeResult.failed] : []))
     if (failures.length > 0) throw new OperationError(formatShortList(failures, '; '))
-    return formatFreed(results.flatMap(result => ('failed' in result ? [] : [result])))
+    return formatFreed(nodeResults.flatMap(nodeResult => ('failed' in nodeResult ? [] : [nodeResult])))
   },
 }
 
@@ -55,10 +55,10 @@ interface Freed {
   readonly keptItems: readonly string[]
 }
 
-function formatFreed(results: readonly Freed[]): string {
-  const keptNames = results.flatMap(result => result.keptItems)
-  const deletedCount = results.reduce((sum, result) => sum + result.deletedCount, 0)
-  const freed = `deleted ${deletedCount}, up to ${formatBytes(results.reduce((sum, result) => sum + result.freedBytes, 0))}`
+function formatFreed(nodeResults: readonly Freed[]): string {
+  const keptNames = nodeResults.flatMap(nodeResult => nodeResult.keptItems)
+  const deletedCount = nodeResults.reduce((sum, nodeResult) => sum + nodeResult.deletedCount, 0)
+  const freed = `deleted ${deletedCount}, up to ${formatBytes(nodeResults.reduce((sum, nodeResult) => sum + nodeResult.freedBytes, 0))}`
   return keptNames.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${formatShortList(keptNames)}`
 }
 

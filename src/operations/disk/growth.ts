@@ -36,10 +36,10 @@ export async function recordFreeSpace(
   now = new Date(),
 ): Promise<void> {
   const deadlineMs = performance.now() + maxQueryMs
-  const freeSpace = await mapParallel(nodes, maxParallelNodes, async node =>
+  const freeSpacePerNode = await mapParallel(nodes, maxParallelNodes, async node =>
     performance.now() < deadlineMs ? measureFreeSpace(ctx, node).catch(() => []) : [],
   )
-  const reading = { at: now.toISOString(), free: Object.fromEntries(freeSpace.flat()) }
+  const reading = { at: now.toISOString(), free: Object.fromEntries(freeSpacePerNode.flat()) }
   await freeSpaceHistoryFile.record(environment, ctx.file.cluster.name, reading)
 }
 
@@ -55,8 +55,8 @@ async function measureFreeSpace(
     maxBytes: maxOutputBytes,
   })
   return stdout.split('\n').flatMap(line => {
-    const [, kib, mount] = /^(\d{1,15}) (\/.*)$/.exec(line) ?? []
-    return mount === undefined ? [] : [[diskKey(node, mount), Number(kib) * 1024] as const]
+    const [, freeKib, mount] = /^(\d{1,15}) (\/.*)$/.exec(line) ?? []
+    return mount === undefined ? [] : [[diskKey(node, mount), Number(freeKib) * 1024] as const]
   })
 }
 
@@ -78,11 +78,11 @@ export function estimateSecondsUntilFull(
     return pastFree === undefined || age < hourSeconds || age > windowsSeconds[1] ? [] : [{ age, free: pastFree }]
   })
   if (samples.length === 0) return undefined
-  const rates = windowsSeconds.flatMap(window => {
-    const recentSamples = samples.filter(({ age }) => age <= window)
+  const fillRates = windowsSeconds.flatMap(windowSeconds => {
+    const recentSamples = samples.filter(({ age }) => age <= windowSeconds)
     // Measure from when the disk was emptiest, so that deletions in between don't hide its growth.
     const emptiest = recentSamples.reduce((a, b) => (b.free >= a.free ? b : a), recentSamples[0] ?? { age: 1, free: 0 })
     return emptiest.free > free ? [(emptiest.free - free) / emptiest.age] : []
   })
-  return rates.length === 0 ? null : free / Math.max(...rates)
+  return fillRates.length === 0 ? null : free / Math.max(...fillRates)
 }

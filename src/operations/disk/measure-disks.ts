@@ -40,9 +40,9 @@ export interface DiskMeasurements {
 }
 
 /** Measures the selected nodes, or all nodes if none are selected. */
-export async function measureDisks(ctx: ClusterContext, flags: NodeSelection): Promise<DiskMeasurements> {
-  if (flags.names.length > 0 || flags.masters || flags.agents)
-    return { nodes: await measureNodes(ctx, await resolveNodeSelection(ctx, flags)) }
+export async function measureDisks(ctx: ClusterContext, nodeSelection: NodeSelection): Promise<DiskMeasurements> {
+  if (nodeSelection.names.length > 0 || nodeSelection.masters || nodeSelection.agents)
+    return { nodes: await measureNodes(ctx, await resolveNodeSelection(ctx, nodeSelection)) }
   const nodesOrError = await resolveNodeSelection(ctx, { names: [], masters: true, agents: true }).catch(errorMessage)
   if (typeof nodesOrError !== 'string') return { nodes: await measureNodes(ctx, nodesOrError) }
   return { nodes: await measureNodes(ctx, listMasterNames(ctx)), noAgents: nodesOrError }
@@ -50,18 +50,18 @@ export async function measureDisks(ctx: ClusterContext, flags: NodeSelection): P
 
 async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
   const variables = getMeasureVariables(getDiskPruneLimits(ctx))
-  const options = { purpose: 'measuring its disks', variables, timeoutMs }
-  const line = createProgressLine(process.stderr)
+  const scriptOptions = { purpose: 'measuring its disks', variables, timeoutMs }
+  const progressLine = createProgressLine(process.stderr)
   let doneCount = 0
-  const emit = () => line.show(`Measuring disks: ${doneCount++} of ${formatCount(nodes.length, 'node')}`)
+  const emit = () => progressLine.show(`Measuring disks: ${doneCount++} of ${formatCount(nodes.length, 'node')}`)
   emit()
   const measurements = await mapParallel(nodes, maxParallelNodes, async (node): Promise<MeasuredNode> => {
-    const disks = await runAsRootOnNode(ctx, node, measureDisksScript, options)
+    const disksOrError = await runAsRootOnNode(ctx, node, measureDisksScript, scriptOptions)
       .then(parseNodeDisks)
       .catch((error: unknown) => ({ error: errorMessage(error) }))
     emit()
-    return { node, ...disks }
+    return { node, ...disksOrError }
   })
-  line.close()
+  progressLine.close()
   return measurements
 }

@@ -70,25 +70,25 @@ const isCount = (text: string): boolean => /^\d{1,15}$/.test(text)
  * @throws Error if the output is incomplete
  */
 export function parseNodeDisks(output: string): NodeDisksAndDeletableItems {
-  const lines = output.split('\n').map(line => line.split('\t'))
-  if (!lines.some(([kind]) => kind === 'end'))
+  const rows = output.split('\n').map(line => line.split('\t'))
+  if (!rows.some(([rowKind]) => rowKind === 'end'))
     throw new OperationError('the script that looks at its disks did not finish')
-  const disks = new Map<string, MeasuredDisk & { readonly uses: { what: string; bytes: number | null }[] }>()
+  const diskByMount = new Map<string, MeasuredDisk & { readonly uses: { what: string; bytes: number | null }[] }>()
   const deletable = new Map<DeletableDiskItemKind, DeletableDiskItem[]>()
-  for (const [kind, ...fields] of lines) {
-    if (kind === 'item') addItem(deletable, fields)
-    if (kind !== 'disk' && kind !== 'use' && kind !== 'docker') continue
-    const [kib = '', freeSpace = '', mount = '', category = '', size = ''] = fields
-    if (mount === '' || !isCount(kib) || !isCount(freeSpace)) continue
-    if (!disks.has(mount) && disks.size === maxDisks) continue
-    const disk = disks.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(freeSpace) * 1024, uses: [] }
-    disks.set(mount, disk)
-    if (kind === 'use') addUse(disk.uses, category, isCount(size) ? Number(size) : null)
-    if (kind === 'docker')
-      disk.uses.push({ what: dockerNames.get(category) ?? `Docker ${category}`, bytes: parseDockerSize(size) })
+  for (const [rowKind, ...fields] of rows) {
+    if (rowKind === 'item') addItem(deletable, fields)
+    if (rowKind !== 'disk' && rowKind !== 'use' && rowKind !== 'docker') continue
+    const [kib = '', freeKib = '', mount = '', category = '', usageText = ''] = fields
+    if (mount === '' || !isCount(kib) || !isCount(freeKib)) continue
+    if (!diskByMount.has(mount) && diskByMount.size === maxDisks) continue
+    const disk = diskByMount.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(freeKib) * 1024, uses: [] }
+    diskByMount.set(mount, disk)
+    if (rowKind === 'use') addUse(disk.uses, category, isCount(usageText) ? Number(usageText) : null)
+    if (rowKind === 'docker')
+      disk.uses.push({ what: dockerNames.get(category) ?? `Docker ${category}`, bytes: parseDockerSize(usageText) })
   }
-  for (const { uses } of disks.values()) uses.sort((a, b) => sortSize(b) - sortSize(a))
-  return { disks: [...disks.values()], deletable }
+  for (const { uses } of diskByMount.values()) uses.sort((a, b) => sortSize(b) - sortSize(a))
+  return { disks: [...diskByMount.values()], deletable }
 }
 
 function addUse(uses: { what: string; bytes: number | null }[], category: string, bytes: number | null): void {
@@ -122,15 +122,15 @@ const sortSize = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? N
  * never deleted.
  */
 function addItem(itemsByKind: Map<DeletableDiskItemKind, DeletableDiskItem[]>, fields: readonly string[]): void {
-  const [kindName, identity = '', name = '', bytes = '', message = ''] = fields
-  const kind = deletableDiskItemKinds.find(candidate => candidate === kindName)
+  const [kindName, identity = '', name = '', bytesText = '', description = ''] = fields
+  const kind = deletableDiskItemKinds.find(knownKind => knownKind === kindName)
   if (!kind || name === '') return
-  const items = itemsByKind.get(kind) ?? []
-  const extraFields = message.trim() === '' ? {} : { says: message.trim() }
-  const { data: item } = deletableSchema.safeParse({ name, identity, bytes: Number(bytes), ...extraFields })
+  const itemsOfKind = itemsByKind.get(kind) ?? []
+  const descriptionField = description.trim() === '' ? {} : { says: description.trim() }
+  const { data: item } = deletableSchema.safeParse({ name, identity, bytes: Number(bytesText), ...descriptionField })
   if (!item) return
-  items.push(item)
-  itemsByKind.set(kind, items)
+  itemsOfKind.push(item)
+  itemsByKind.set(kind, itemsOfKind)
 }
 
 const dockerNames: ReadonlyMap<string, string> = new Map([

@@ -21,41 +21,41 @@ const maxPlannedItems = 20_000
 export function planFreeDisk(
   ctx: ClusterContext,
   { nodes, noAgents }: DiskMeasurements,
-  mount?: string,
+  onlyMount?: string,
 ): DcosPlan | undefined {
   if (noAgents !== undefined)
     throw refusedError(
       `The agents can't be listed: ${noAgents}.`,
       suggest`free the masters only:  dcosctl disk --prune --masters`,
     )
-  const measuredNodes = nodes.flatMap(result => {
-    const address = ctx.nodes.get(result.node)?.address
-    return 'error' in result || address === undefined ? [] : [{ ...result, address }]
+  const measuredNodes = nodes.flatMap(measurement => {
+    const address = ctx.nodes.get(measurement.node)?.address
+    return 'error' in measurement || address === undefined ? [] : [{ ...measurement, address }]
   })
   const { plannedNodes, isAll } = pickBiggestItems(
-    mount === undefined ? measuredNodes : filterByMount(mount.replace(/(.)\/+$/, '$1'), measuredNodes),
+    onlyMount === undefined ? measuredNodes : filterByMount(onlyMount.replace(/(.)\/+$/, '$1'), measuredNodes),
   )
-  const deletions = plannedNodes.flatMap(({ deletable }) => [...deletable])
-  if (deletions.length === 0) return undefined
-  const hasKind = (kind: string) => deletions.some(([itemKind]) => itemKind === kind)
-  const failedNodes = nodes.flatMap(result => ('error' in result ? [result.node] : []))
+  const itemGroups = plannedNodes.flatMap(({ deletable }) => [...deletable])
+  if (itemGroups.length === 0) return undefined
+  const deletesKind = (wantedKind: string) => itemGroups.some(([itemKind]) => itemKind === wantedKind)
+  const failedNodes = nodes.flatMap(measurement => ('error' in measurement ? [measurement.node] : []))
   const { disk } = ctx.file
   return buildFreeDiskPlan({
     cluster: ctx.file.cluster,
     limits: getDiskPruneLimits(ctx),
     nodes: plannedNodes,
-    mayLackZookeeper: mount !== undefined && hasKind('zookeeper'),
+    mayLackZookeeper: onlyMount !== undefined && deletesKind('zookeeper'),
     notes: omitFalse<Note>(
       lossNote('Only what is listed here is deleted, and only if it is still unused and unchanged by then.'),
-      hasKind('images') &&
+      deletesKind('images') &&
         'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
-      hasKind('sandboxes') && lossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
-      hasKind('packages') &&
+      deletesKind('sandboxes') && lossNote('Sandboxes contain the output of finished tasks. No backup contains it.'),
+      deletesKind('packages') &&
         `The active packages, those of the version before, and all from the last ${disk.packagesAfter} are kept.`,
-      hasKind('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
-      hasKind('zookeeper') &&
+      deletesKind('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
+      deletesKind('zookeeper') &&
         `The newest ${disk.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
-      (!isAll || deletions.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
+      (!isAll || itemGroups.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
         'There is more than one run can delete. Run it again for the rest.',
       failedNodes.length > 0 && `Not included, because they can't be reached: ${formatShortList(failedNodes)}.`,
     ),
@@ -67,15 +67,15 @@ export function planFreeDisk(
  * @throws DcosctlError REFUSED if no node has such a disk
  */
 function filterByMount<N extends NodeDisksAndDeletableItems>(mount: string, nodes: readonly N[]): readonly N[] {
-  const mounts = new Set(nodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
-  if (!mounts.has(mount))
+  const knownMounts = new Set(nodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
+  if (!knownMounts.has(mount))
     throw refusedError(
-      `dcosctl knows nothing to delete on ${mount}, only on ${formatShortList([...mounts]) || 'nodes that answer'}.`,
+      `dcosctl knows nothing to delete on ${mount}, only on ${formatShortList([...knownMounts]) || 'nodes that answer'}.`,
       suggest`see the disks:  dcosctl disk`,
     )
   return nodes.map(node => ({
     ...node,
-    deletable: new Map([...node.deletable].filter(([kind]) => isDeletableKindOnMount(node, kind, mount))),
+    deletable: new Map([...node.deletable].filter(([itemKind]) => isDeletableKindOnMount(node, itemKind, mount))),
   }))
 }
 
@@ -89,16 +89,16 @@ function pickBiggestItems<N extends NodeDeletables>(
   nodes: readonly N[],
 ): { readonly plannedNodes: readonly N[]; readonly isAll: boolean } {
   const allItems = nodes.flatMap(({ deletable }) =>
-    [...deletable].flatMap(([kind, items]) => (kind === 'zookeeper' ? [] : items)),
+    [...deletable].flatMap(([itemKind, items]) => (itemKind === 'zookeeper' ? [] : items)),
   )
   if (allItems.length <= maxPlannedItems) return { plannedNodes: nodes, isAll: true }
   const biggestItems = new Set(allItems.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxPlannedItems))
-  const plannedNodes = nodes.map(node => ({
-    ...node,
+  const plannedNodes = nodes.map(measuredNode => ({
+    ...measuredNode,
     deletable: new Map(
-      [...node.deletable].flatMap(([kind, items]) => {
-        const pickedItems = kind === 'zookeeper' ? items : items.filter(item => biggestItems.has(item))
-        return pickedItems.length > 0 ? [[kind, pickedItems] as const] : []
+      [...measuredNode.deletable].flatMap(([itemKind, items]) => {
+        const pickedItems = itemKind === 'zookeeper' ? items : items.filter(item => biggestItems.has(item))
+        return pickedItems.length > 0 ? [[itemKind, pickedItems] as const] : []
       }),
     ),
   }))

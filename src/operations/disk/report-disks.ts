@@ -11,21 +11,21 @@ export type DiskReport = ReturnType<typeof buildDiskReport>
 export type ReportedDisk = DiskReport['disks'][number]
 
 export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: readonly FreeSpaceReading[], now: Date) {
-  const measuredNodes = nodes.filter(node => 'disks' in node)
+  const measuredNodes = nodes.filter(measurement => 'disks' in measurement)
   const disks = measuredNodes.flatMap(({ node, disks: nodeDisks }) =>
     nodeDisks.map(disk => ({ node, ...disk, fullIn: estimateSecondsUntilFull(past, { node, ...disk }, now) })),
   )
   return {
     disks,
     deletable: measuredNodes.flatMap(({ node, deletable }) =>
-      [...deletable].map(([kind, items]) => ({
+      [...deletable].map(([kind, deletableItems]) => ({
         node,
         kind,
-        count: items.length,
-        bytes: items.reduce((sum, { bytes }) => sum + bytes, 0),
+        count: deletableItems.length,
+        bytes: deletableItems.reduce((sum, { bytes }) => sum + bytes, 0),
       })),
     ),
-    failed: nodes.filter(node => 'error' in node),
+    failed: nodes.filter(measurement => 'error' in measurement),
     hasHistory: disks.some(disk => disk.fullIn !== undefined),
     ...(noAgents === undefined ? {} : { noAgents }),
   }
@@ -33,14 +33,14 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
 
 /** Returns an error if nodes didn't answer or the agents couldn't be listed. */
 export function incompleteDiskReportError({ failed, noAgents }: DiskReport): DcosctlError | undefined {
-  const failures = failed.map(({ node, error }) => `${node}: ${error}`)
-  const gaps = omitFalse(
+  const failureTexts = failed.map(({ node, error }) => `${node}: ${error}`)
+  const gapSentences = omitFalse(
     noAgents !== undefined && `The agents can't be listed: ${noAgents}.`,
-    failures.length > 0 && `No answer from ${formatShortList(failures, '; ')}.`,
+    failureTexts.length > 0 && `No answer from ${formatShortList(failureTexts, '; ')}.`,
   )
-  if (gaps.length === 0) return undefined
+  if (gapSentences.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: gaps.join(' '),
+    what: gapSentences.join(' '),
     next: [suggest`see what is wrong:  dcosctl check`],
   })
 }

@@ -29,39 +29,39 @@ const mirrorRule = ({ upTo }: ActionOf<'delete-service-znodes'>): SubtreeRestore
 
 export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> = {
   async probe(action, ctx) {
-    const remaining = await withBatchClient(ctx, pipe => countRemaining(pipe, action))
-    if (remaining.znodes === 0) return 'in-place'
-    return remaining.obstacle === undefined ? 'absent' : { unclear: remaining.obstacle }
+    const leftovers = await withBatchClient(ctx, batchClient => countRemaining(batchClient, action))
+    if (leftovers.znodes === 0) return 'in-place'
+    return leftovers.obstacle === undefined ? 'absent' : { unclear: leftovers.obstacle }
   },
 
   async perform(action, ctx, { token, signal, log }) {
     await assertFrameworkNotInUse(ctx, { framework: action.framework, roles: [] })
     const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
-    const remove = async (pipe: BatchClient) => {
-      const { obstacle } = await countRemaining(pipe, action)
+    const deleteZnodes = async (batchClient: BatchClient) => {
+      const { obstacle } = await countRemaining(batchClient, action)
       if (obstacle !== undefined) throw new OperationError(`${obstacle}. None was deleted`)
       const options = {
-        fence: await readLockFenceZnode(pipe, token),
+        fence: await readLockFenceZnode(batchClient, token),
         hasCredentials,
         hasContainers: false,
         signal,
         log,
       }
-      const { removed } = await reconcileSubtree(pipe, emptySubtree(action), mirrorRule(action), options)
-      const remaining = await countRemaining(pipe, action)
-      if (remaining.znodes > 0) throw new OperationError(`${remaining.znodes} znodes are still in ${action.path}`)
+      const { removed } = await reconcileSubtree(batchClient, emptySubtree(action), mirrorRule(action), options)
+      const leftovers = await countRemaining(batchClient, action)
+      if (leftovers.znodes > 0) throw new OperationError(`${leftovers.znodes} znodes are still in ${action.path}`)
       return `znodes deleted: ${removed}`
     }
-    return withBatchClient(ctx, remove, { signal })
+    return withBatchClient(ctx, deleteZnodes, { signal })
   },
 }
 
 /** Counts the remaining znodes. `obstacle` is set if the framework may still be alive; then nothing is deleted. */
 async function countRemaining(
-  pipe: BatchClient,
+  batchClient: BatchClient,
   action: ActionOf<'delete-service-znodes'>,
 ): Promise<{ znodes: number; obstacle?: string }> {
-  const { difference } = await compareSubtree(pipe, emptySubtree(action), mirrorRule(action))
+  const { difference } = await compareSubtree(batchClient, emptySubtree(action), mirrorRule(action))
   const { liveTree, stays, unseen } = difference
   const znodes = liveTree.znodes + unseen.length
   if (unseen.length > 0) return { znodes, obstacle: `${unseen.length} znodes in ${action.path} can't be read` }

@@ -22,16 +22,16 @@ export interface DiscoveredFrameworks {
  * @throws DcosctlError REFUSED if no Mesos master leads
  */
 export async function discoverFrameworks(ctx: ClusterContext): Promise<DiscoveredFrameworks> {
-  const leader = await findLeadingMaster(ctx)
-  const mesos = createNodeServiceHttpClient(ctx, leader, 'mesos')
-  const [frameworks, reservations, { unreachable }, znodes] = await Promise.all([
+  const mesosLeader = await findLeadingMaster(ctx)
+  const mesos = createNodeServiceHttpClient(ctx, mesosLeader, 'mesos')
+  const [mesosFrameworks, reservations, { unreachable }, znodes] = await Promise.all([
     fetchFrameworks(mesos),
     fetchReservations(mesos),
-    getMasterHealth(ctx, leader),
+    getMasterHealth(ctx, mesosLeader),
     scanServiceZnodes(ctx),
   ])
   return {
-    frameworks: summarizeFrameworks(frameworks, reservations, znodes.services),
+    frameworks: summarizeFrameworks(mesosFrameworks, reservations, znodes.services),
     agentsAway: reservations.awaitedCount + unreachable,
     znodes,
   }
@@ -51,14 +51,14 @@ function findUsageReason(
   { framework, roles }: FrameworkResources,
   frameworks: readonly MesosFramework[],
 ): string | undefined {
-  const matches = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
-  const liveFramework = matches.find(match => match.isConnected)
+  const registrations = frameworks.filter(({ name }) => normalizeServiceName(name) === framework)
+  const liveFramework = registrations.find(registration => registration.isConnected)
   if (liveFramework) return `${liveFramework.name} is connected to Mesos (${liveFramework.id})`
-  const tasks = matches.reduce((sum, match) => sum + match.tasks, 0)
-  if (tasks > 0) return `Mesos still has ${tasks} of its tasks`
+  const taskCount = registrations.reduce((sum, registration) => sum + registration.tasks, 0)
+  if (taskCount > 0) return `Mesos still has ${taskCount} of its tasks`
   for (const role of roles) {
-    const otherUsers = findFrameworksUsingRole(role, frameworks).filter(user => user !== framework)
-    if (otherUsers.length > 0) return `the role ${role} is also used by ${otherUsers.join(', ')}`
+    const otherFrameworks = findFrameworksUsingRole(role, frameworks).filter(frameworkKey => frameworkKey !== framework)
+    if (otherFrameworks.length > 0) return `the role ${role} is also used by ${otherFrameworks.join(', ')}`
   }
   return undefined
 }
@@ -67,9 +67,9 @@ function findUsageReason(
  * Checks that the framework and its roles are unused, and returns a client for the leading Mesos master.
  * @throws Error if the framework has come back
  */
-export async function assertFrameworkNotInUse(ctx: ClusterContext, resources: FrameworkResources) {
+export async function assertFrameworkNotInUse(ctx: ClusterContext, frameworkAndRoles: FrameworkResources) {
   const mesos = await getMesosLeaderClient(ctx)
-  const reason = findUsageReason(resources, await fetchFrameworks(mesos))
-  if (reason !== undefined) throw new OperationError(`${reason}. Nothing was freed in this step`)
+  const usageReason = findUsageReason(frameworkAndRoles, await fetchFrameworks(mesos))
+  if (usageReason !== undefined) throw new OperationError(`${usageReason}. Nothing was freed in this step`)
   return mesos
 }

@@ -39,31 +39,31 @@ const isPlanned =
 async function probeReserved(
   ctx: ClusterContext,
   action: FreeAction,
-  filter: ResourceFilter,
+  isTargeted: ResourceFilter,
 ): Promise<StepProbeResult> {
-  const resources = await listReserved(await getMesosLeaderClient(ctx), action, filter)
+  const resources = await listReserved(await getMesosLeaderClient(ctx), action, isTargeted)
   if (resources) return resources.length > 0 ? 'absent' : 'in-place'
   return { unclear: `the agent ${action.agent} is not registered, so dcosctl can't tell what is reserved there` }
 }
 
-type Free = (master: HttpService, agent: string, resources: readonly MesosResource[]) => Promise<void>
+type Free = (mesos: HttpService, agentId: string, resources: readonly MesosResource[]) => Promise<void>
 
-async function free(ctx: ClusterContext, action: FreeAction, filter: ResourceFilter, release: Free): Promise<void> {
+async function free(ctx: ClusterContext, action: FreeAction, isTargeted: ResourceFilter, release: Free): Promise<void> {
   const mesos = await assertFrameworkNotInUse(ctx, action)
-  const resources = await listReserved(mesos, action, filter)
+  const resources = await listReserved(mesos, action, isTargeted)
   if (!resources) throw new OperationError(`the agent ${action.agent} is not registered`)
   if (resources.length > 0) await release(mesos, action.agent, resources)
   // Verify right away: Mesos updates its own list before it responds.
-  const remaining = await listReserved(mesos, action, filter)
-  if (remaining?.length !== 0)
-    throw new OperationError(`Mesos accepted the request, but still lists ${remaining?.length ?? 'no agent'}`)
+  const stillReserved = await listReserved(mesos, action, isTargeted)
+  if (stillReserved?.length !== 0)
+    throw new OperationError(`Mesos accepted the request, but still lists ${stillReserved?.length ?? 'no agent'}`)
 }
 
 /** Returns the matching resources that Mesos lists now; undefined if the agent is not registered. */
-async function listReserved(mesos: HttpService, { agent, roles }: FreeAction, filter: ResourceFilter) {
+async function listReserved(mesos: HttpService, { agent, roles }: FreeAction, isTargeted: ResourceFilter) {
   const { agents } = await fetchReservations(mesos)
-  const reservations = agents.find(({ id }) => id === agent)
-  return reservations?.resources
-    .filter(({ role, resource }) => roles.includes(role) && filter(resource))
+  const agentReservations = agents.find(({ id }) => id === agent)
+  return agentReservations?.resources
+    .filter(({ role, resource }) => roles.includes(role) && isTargeted(resource))
     .map(({ resource }) => resource)
 }

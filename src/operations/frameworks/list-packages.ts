@@ -55,17 +55,17 @@ export async function fetchPackageUpgrades(
     assertNotManagedByOtherPackage(app, await fetchPackageRelease(cosmos, name, version).catch(() => undefined))
     throw error
   })
-  const [directTargets, releases] = await Promise.all([targetsPromise, fetchPackageVersions(cosmos, name)])
-  return findPackageUpgrades(version, releases, directTargets)
+  const [directTargets, releaseByVersion] = await Promise.all([targetsPromise, fetchPackageVersions(cosmos, name)])
+  return findPackageUpgrades(version, releaseByVersion, directTargets)
 }
 
 /**
  * Refuses a package that has a manager.
  * @throws DcosctlError REFUSED if another package installs and upgrades this one
  */
-export function assertNotManagedByOtherPackage(app: string, release: PackageRelease | undefined): void {
+export function assertNotManagedByOtherPackage(appId: string, release: PackageRelease | undefined): void {
   const manager = release?.manager?.packageName
-  if (manager) throw refusedError(`Only the package ${manager} can upgrade ${app}.`, 'use its own commands')
+  if (manager) throw refusedError(`Only the package ${manager} can upgrade ${appId}.`, 'use its own commands')
 }
 
 /** Lists the packages from Marathon's labels, so that there is a list even if Cosmos fails. */
@@ -79,20 +79,20 @@ export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: s
       return name && version ? [{ app, name, version }] : []
     },
   )
-  const toUnknown = (error: unknown): UnknownUpgrades => ({
+  const toUnknownUpgrades = (error: unknown): UnknownUpgrades => ({
     upgradesTo: null,
     problem: errorMessage(error),
     remedy: findErrorSuggestion(error) ?? null,
   })
-  const packages = await mapParallel(installedApps, maxConcurrentCosmosRequests, async pkg => ({
-    ...pkg,
-    ...getPackageUpgradeNeedForDcos(pkg.name, pkg.version, dcos),
-    ...(await fetchPackageUpgrades(ctx, pkg).catch(toUnknown)),
+  const packages = await mapParallel(installedApps, maxConcurrentCosmosRequests, async installedPackage => ({
+    ...installedPackage,
+    ...getPackageUpgradeNeedForDcos(installedPackage.name, installedPackage.version, dcos),
+    ...(await fetchPackageUpgrades(ctx, installedPackage).catch(toUnknownUpgrades)),
   }))
   return { dcos, packages: packages.toSorted((a, b) => a.app.localeCompare(b.app)) }
 }
 
-export function formatPackageList({ dcos, packages }: PackageList, colours: boolean): string {
+export function formatPackageList({ dcos, packages }: PackageList, useColours: boolean): string {
   if (packages.length === 0) return 'No app in Marathon was installed from a package.'
   const rows = packages.map(pkg => [
     pkg.app,
@@ -100,16 +100,16 @@ export function formatPackageList({ dcos, packages }: PackageList, colours: bool
     pkg.upgradesTo ? formatUpgrades(pkg) : 'unknown',
     pkg.needsUpgrade === 'yes' ? `yes, to ${pkg.atLeast}` : pkg.needsUpgrade,
   ])
-  const failures = packages.filter(pkg => pkg.upgradesTo === null)
-  const problems = [...Map.groupBy(failures, ({ problem }) => problem)].flatMap(([problem, group]) =>
+  const failedPackages = packages.filter(pkg => pkg.upgradesTo === null)
+  const problemLines = [...Map.groupBy(failedPackages, ({ problem }) => problem)].flatMap(([problem, group]) =>
     wrapText(`${formatShortList(group.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
   )
-  const next = uniqueSuggestions(failures.flatMap(({ remedy }) => remedy ?? []))
+  const nextSteps = uniqueSuggestions(failedPackages.flatMap(({ remedy }) => remedy ?? []))
   if (packages.some(pkg => pkg.upgradesTo && pkg.newer.length > 0))
-    next.push(suggest`see what an upgrade changes:  dcosctl frameworks upgrade APP --plan`)
+    nextSteps.push(suggest`see what an upgrade changes:  dcosctl frameworks upgrade APP --plan`)
   const head = ['app', 'package', 'upgrades to', `needed for DC/OS ${dcos ?? ''}`]
-  const suggestions = next.length > 0 ? ['Try this:', ...formatBulletPoints(next)] : []
-  return [formatTable(head, rows, [17, 23, 24], colours), '', ...problems, ...suggestions].join('\n').trimEnd()
+  const suggestions = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
+  return [formatTable(head, rows, [17, 23, 24], useColours), '', ...problemLines, ...suggestions].join('\n').trimEnd()
 }
 
 function formatUpgrades({ upgradesTo: directTargets, newer: [newest], unclear }: PackageUpgradeCandidates): string {

@@ -11,7 +11,7 @@ import type { ServiceZnodeSummary } from './znodes.ts'
 
 export function formatFrameworkList(
   { frameworks, agentsAway, znodes }: DiscoveredFrameworks,
-  colours: boolean,
+  useColours: boolean,
 ): string {
   const shown = frameworks.filter(framework => framework.state !== 'removed' || hasReservationsOrZnodes(framework))
   const hiddenCount = frameworks.length - shown.length
@@ -22,7 +22,7 @@ export function formatFrameworkList(
     formatReserved(framework.reservations),
     framework.znodes ? formatServiceZnodeSummary(framework.znodes) : '-',
   ])
-  const footer = omitFalse<Suggestion>(
+  const footerNotes = omitFalse<Suggestion>(
     hiddenCount > 0 && `Not shown: ${formatCount(hiddenCount, 'removed framework')} that left nothing behind.`,
     agentsAway > 0 && `${formatCount(agentsAway, 'agent')} can't be reached now. Reservations there are not included.`,
     znodes.unreadable.length > 0 &&
@@ -32,14 +32,14 @@ export function formatFrameworkList(
     shown.some(framework => framework.state !== 'registered' && hasReservationsOrZnodes(framework)) &&
       suggest`Free what a removed framework left behind:  dcosctl frameworks cleanup NAME`,
   )
-  const lines =
+  const tableText =
     rows.length > 0
-      ? formatTable(['framework', 'state', 'tasks', 'reserved', 'in ZooKeeper'], rows, [20, 10, 5, 19], colours)
+      ? formatTable(['framework', 'state', 'tasks', 'reserved', 'in ZooKeeper'], rows, [20, 10, 5, 19], useColours)
       : 'There are no frameworks.'
   return [
-    lines,
-    ...(footer.length > 0 ? [''] : []),
-    ...footer.flatMap(note => wrapText(String(note), defaultWrapColumns)),
+    tableText,
+    ...(footerNotes.length > 0 ? [''] : []),
+    ...footerNotes.flatMap(note => wrapText(String(note), defaultWrapColumns)),
   ].join('\n')
 }
 
@@ -49,8 +49,8 @@ export const hasReservationsOrZnodes = ({ reservations, znodes }: FrameworkSumma
 function formatReserved(reservations: readonly ReservedOnAgent[]): string {
   if (reservations.length === 0) return '-'
   const volumes = reservations.flatMap(reservation => reservation.volumes)
-  const agents = `on ${formatCount(reservations.length, 'agent')}`
-  return volumes.length === 0 ? agents : `${agents}, ${formatVolumeCountAndSize(volumes)}`
+  const agentsText = `on ${formatCount(reservations.length, 'agent')}`
+  return volumes.length === 0 ? agentsText : `${agentsText}, ${formatVolumeCountAndSize(volumes)}`
 }
 
 export const formatVolumeCountAndSize = (volumes: readonly { readonly mib: number }[]): string =>

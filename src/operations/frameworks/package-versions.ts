@@ -24,46 +24,46 @@ export interface PackageUpgradeCandidates {
 /**
  * Finds the newer versions. Neither the version nor the release number alone decides that: packages have changed their
  * numbering (kibana went from 4.5.3 to 2.0.0-5.5.1), and old lines get late fixes (marathon 1.4.12 came after 1.6.490).
- * @param releases release numbers by version
+ * @param releaseByVersion release numbers by version
  * @param directTargets the versions that Cosmos allows in one step
  */
 export function findPackageUpgrades(
   currentVersion: string,
-  releases: ReadonlyMap<string, number>,
+  releaseByVersion: ReadonlyMap<string, number>,
   directTargets: readonly string[],
 ): PackageUpgradeCandidates {
-  const currentRelease = releases.get(currentVersion)
+  const currentRelease = releaseByVersion.get(currentVersion)
   // A duplicate release number means several repositories, each with its own numbering.
-  const hasOrder = currentRelease !== undefined && new Set(releases.values()).size === releases.size
-  const isHigher = (version: string) => isOlderVersion(currentVersion, version)
+  const hasOrder = currentRelease !== undefined && new Set(releaseByVersion.values()).size === releaseByVersion.size
+  const isHigherVersion = (version: string) => isOlderVersion(currentVersion, version)
   const isLater = (version: string) =>
-    hasOrder ? (releases.get(version) ?? currentRelease) > currentRelease : isHigher(version)
-  const isNewer = (version: string) => isHigher(version) && (isLater(version) || directTargets.includes(version))
-  const versions = [...releases.keys()].toSorted((a, b) => compareVersions(b, a))
+    hasOrder ? (releaseByVersion.get(version) ?? currentRelease) > currentRelease : isHigherVersion(version)
+  const isNewer = (version: string) => isHigherVersion(version) && (isLater(version) || directTargets.includes(version))
+  const versions = [...releaseByVersion.keys()].toSorted((a, b) => compareVersions(b, a))
   const newer = versions.filter(isNewer)
   return {
     upgradesTo: newer.filter(version => directTargets.includes(version)),
     newer,
-    unclear: versions.filter(version => !isNewer(version) && isHigher(version) !== isLater(version)),
+    unclear: versions.filter(version => !isNewer(version) && isHigherVersion(version) !== isLater(version)),
   }
 }
 
 export const isVersionListedOrWildcard = (versions: readonly string[], version: string): boolean =>
   versions.includes('*') || versions.includes(version)
 
-/** Returns the shortest series of upgrades that ends at `to`; empty if there is none. */
+/** Returns the shortest series of upgrades that ends at `toVersion`; empty if there is none. */
 export function findUpgradePath(
-  from: string,
-  to: string,
+  fromVersion: string,
+  toVersion: string,
   releases: readonly Pick<PackageRelease, 'version' | 'upgradesFrom'>[],
 ): readonly string[] {
-  const paths = new Map<string, readonly string[]>([[from, []]])
+  const paths = new Map<string, readonly string[]>([[fromVersion, []]])
   // Breadth-first search: the loop also visits the entries that it adds.
   for (const [reached, path] of paths)
     for (const { version, upgradesFrom } of releases)
       if (!paths.has(version) && isOlderVersion(reached, version) && isVersionListedOrWildcard(upgradesFrom, reached))
         paths.set(version, [...path, version])
-  return paths.get(to) ?? []
+  return paths.get(toVersion) ?? []
 }
 
 /** The oldest package versions that were tested with DC/OS 2.2 (mesosphere/dcos-docs-site, version-policy). */
@@ -95,13 +95,13 @@ export type PackageUpgradeNeedForDcos =
  * DC/OS.
  */
 export function getPackageUpgradeNeedForDcos(
-  name: string,
-  version: string,
+  packageName: string,
+  packageVersion: string,
   dcos: string | null,
 ): PackageUpgradeNeedForDcos {
-  const atLeast = oldestTested.get(name)
-  const number = /^v?(\d.*)/.exec(version)?.[1]
-  if (!atLeast || !number || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
-  if (!isOlderVersion(number, atLeast)) return { needsUpgrade: 'no' }
+  const atLeast = oldestTested.get(packageName)
+  const bareVersion = /^v?(\d.*)/.exec(packageVersion)?.[1]
+  if (!atLeast || !bareVersion || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
+  if (!isOlderVersion(bareVersion, atLeast)) return { needsUpgrade: 'no' }
   return isOlderVersion(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast }
 }

@@ -31,11 +31,11 @@ import type { FrameworkSummary } from './summarize-frameworks.ts'
  */
 export async function planFrameworkCleanup(
   ctx: ClusterContext,
-  name: string,
+  frameworkName: string,
   reason: string | undefined,
 ): Promise<DcosPlan> {
   const discovery = await discoverFrameworks(ctx)
-  const framework = findRemovableFramework(discovery, name)
+  const framework = findRemovableFramework(discovery, frameworkName)
   await assertNotInMarathon(ctx, framework)
   const { cluster } = ctx.file
   const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discovery), {
@@ -86,11 +86,11 @@ const getAppId = ({ key }: Pick<FrameworkSummary, 'key'>): string => `/${key.rep
 /** Refuses while the framework's app exists, because Marathon would start the scheduler again. */
 async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSummary): Promise<void> {
   const { marathon } = await findMarathonLeader(ctx)
-  const id = getAppId(framework)
-  if (await fetchCurrentDefinition(marathon, 'app', id))
+  const appId = getAppId(framework)
+  if (await fetchCurrentDefinition(marathon, 'app', appId))
     throw refusedError(
-      `Marathon still has the app ${id}, which may start the scheduler of ${framework.name} again.`,
-      suggest`remove it first:  dcos marathon app remove ${id}`,
+      `Marathon still has the app ${appId}, which may start the scheduler of ${framework.name} again.`,
+      suggest`remove it first:  dcos marathon app remove ${appId}`,
     )
 }
 
@@ -107,7 +107,7 @@ async function buildCleanupTarget(
       node: getAgentName(ctx, { id, address: hostname }),
       id,
       roles,
-      volumes: volumes.map(({ id: volume, mib }) => ({ id: volume, mib })),
+      volumes: volumes.map(({ id: volumeId, mib }) => ({ id: volumeId, mib })),
     })),
     znodes: znodes && {
       path: znodes.path,

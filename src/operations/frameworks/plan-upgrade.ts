@@ -54,62 +54,62 @@ const listSuggestion = suggest`see all packages:  dcosctl frameworks upgrade`
  */
 export async function planPackageUpgrade(
   ctx: ClusterContext,
-  app: string,
+  rawAppId: string,
   flags: PackageUpgradeFlags,
 ): Promise<DcosPlan> {
-  const id = toAbsoluteAppId(app)
-  const timeout = parseDurationFlag('timeout', flags.timeout ?? '1h')
+  const id = toAbsoluteAppId(rawAppId)
+  const timeoutSeconds = parseDurationFlag('timeout', flags.timeout ?? '1h')
   const reason = flags.reason?.trim()
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
-  const liveApp = apps.find(candidate => candidate.id === id)?.definition
+  const liveApp = apps.find(marathonApp => marathonApp.id === id)?.definition
   if (!liveApp) throw refusedError(`Marathon has no app ${id}.`, listSuggestion)
   const name = getAppLabel(liveApp, 'DCOS_PACKAGE_NAME')
   const version = getAppLabel(liveApp, 'DCOS_PACKAGE_VERSION')
   if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listSuggestion)
 
-  const target = await chooseRelease(ctx, { app: id, name, version }, flags.to, Boolean(reason))
-  assertNotManagedByOtherPackage(id, target)
-  const minDcos = target.minDcosReleaseVersion
-  if (minDcos && facts.masters.some(master => !master.version || isOlderVersion(master.version, minDcos)))
+  const targetRelease = await chooseRelease(ctx, { app: id, name, version }, flags.to, Boolean(reason))
+  assertNotManagedByOtherPackage(id, targetRelease)
+  const minDcosVersion = targetRelease.minDcosReleaseVersion
+  if (minDcosVersion && facts.masters.some(master => !master.version || isOlderVersion(master.version, minDcosVersion)))
     throw refusedError(
-      `${formatPackageNameAndVersion(target)} needs DC/OS ${minDcos} or newer.`,
+      `${formatPackageNameAndVersion(targetRelease)} needs DC/OS ${minDcosVersion} or newer.`,
       suggest`upgrade DC/OS first:  dcosctl upgrade --plan`,
     )
 
   const optionsFile = flags.options && resolve(flags.options)
-  const { definition, source, options } = await renderAppFromPackage(ctx, liveApp, target, optionsFile)
+  const { definition, source, options } = await renderAppFromPackage(ctx, liveApp, targetRelease, optionsFile)
   assertSameFrameworkName(liveApp, definition)
-  const changes = describeDifferences(liveApp, definition, settings)
-  const asInstalled = await renderAppFromPackage(ctx, liveApp, { name, version }).catch(() => undefined)
-  const manualEdits = asInstalled && describeDifferences(liveApp, asInstalled.definition, settings)
+  const changeByField = describeDifferences(liveApp, definition, settings)
+  const installedRendering = await renderAppFromPackage(ctx, liveApp, { name, version }).catch(() => undefined)
+  const manualEdits = installedRendering && describeDifferences(liveApp, installedRendering.definition, settings)
   const plan = buildPackageUpgradePlan(facts, {
     id,
     from: version,
     oldVersion: getDefinitionVersion(liveApp),
     source,
-    changes: [...changes.values()],
-    lost: manualEdits && [...manualEdits.keys()].filter(field => changes.has(field)),
-    ignoredOptions: findIgnoredOptions(tryParseJson(options.reveal()), target.config),
-    canGoBack: isVersionListedOrWildcard(target.downgradesTo, version),
+    changes: [...changeByField.values()],
+    lost: manualEdits && [...manualEdits.keys()].filter(field => changeByField.has(field)),
+    ignoredOptions: findIgnoredOptions(tryParseJson(options.reveal()), targetRelease.config),
+    canGoBack: isVersionListedOrWildcard(targetRelease.downgradesTo, version),
     hasPlans: { before: hasSdkPlans(liveApp), after: hasSdkPlans(definition) },
     remarks: predictMarathonRejections([{ kind: 'app', id, definition, dependsOn: [] }], apps, settings),
     accepted: reason ? [{ what: 'undocumented-path', by: whoami().user, reason }] : [],
     backup: await planBackupBeforeFrameworkChange(ctx, facts),
     timeouts: getGateTimeouts(ctx.file),
-    timeoutSeconds: timeout,
+    timeoutSeconds,
   })
   return addSigningKeyNoteToPlan(ctx, plan)
 }
 
 async function chooseRelease(
   ctx: ClusterContext,
-  pkg: InstalledPackage,
+  installedPackage: InstalledPackage,
   wantedVersion: string | undefined,
-  anyPath: boolean,
+  allowsAnyPath: boolean,
 ): Promise<PackageRelease> {
-  const { app, name, version } = pkg
-  const describe = (releaseVersion: string) => fetchPackageRelease(createCosmosClient(ctx), name, releaseVersion)
-  const { upgradesTo, newer, unclear } = await fetchPackageUpgrades(ctx, pkg)
+  const { app, name, version } = installedPackage
+  const fetchRelease = (releaseVersion: string) => fetchPackageRelease(createCosmosClient(ctx), name, releaseVersion)
+  const { upgradesTo, newer, unclear } = await fetchPackageUpgrades(ctx, installedPackage)
   const to = wantedVersion ?? upgradesTo[0] ?? newer[0]
   if (to === undefined || ![...newer, ...unclear].includes(to))
     throw refusedError(
@@ -121,18 +121,18 @@ async function chooseRelease(
         : []),
       listSuggestion,
     )
-  if (upgradesTo.includes(to) || anyPath) return describe(to)
-  const steps = findUpgradePath(version, to, await mapParallel(newer, maxConcurrentCosmosRequests, describe))
-  const command = (step: string) => shell`dcosctl frameworks upgrade ${app} --to ${step}`
-  if (steps.length > 0)
+  if (upgradesTo.includes(to) || allowsAnyPath) return fetchRelease(to)
+  const upgradePath = findUpgradePath(version, to, await mapParallel(newer, maxConcurrentCosmosRequests, fetchRelease))
+  const buildCommand = (stepVersion: string) => shell`dcosctl frameworks upgrade ${app} --to ${stepVersion}`
+  if (upgradePath.length > 0)
     throw refusedError(
       `${name} allows no direct step from ${version} to ${to}.`,
-      ...steps.map((step, index) => suggest`${index === 0 ? 'first' : 'then'}:  ${command(step)}`),
+      ...upgradePath.map((step, index) => suggest`${index === 0 ? 'first' : 'then'}:  ${buildCommand(step)}`),
     )
   throw refusedError(
     `${name} allows no step from ${version} to ${to}, and the repositories have no way around.`,
     suggest`add the versions in between:  dcos package repo add NAME URL`,
-    suggest`or, if you know that it works:  ${command(to)} --accept undocumented-path --reason '…'`,
+    suggest`or, if you know that it works:  ${buildCommand(to)} --accept undocumented-path --reason '…'`,
   )
 }
 
@@ -156,18 +156,18 @@ function describeDifferences(
 ): ReadonlyMap<string, string> {
   const oldFields = normalizeDefinition('app', oldApp, settings)
   const newFields = normalizeDefinition('app', newApp, settings)
-  const entries = diffDefinitionFields('app', oldApp, newApp, settings).flatMap((field): [string, string][] => {
+  const changeEntries = diffDefinitionFields('app', oldApp, newApp, settings).flatMap((field): [string, string][] => {
     const [a = {}, b = {}] = [oldFields[field], newFields[field]]
     if (typeof a === 'number' && typeof b === 'number') return [[field, `${field} (${a} to ${b})`]]
     if (!isObject(a) || !isObject(b)) return [[field, field]]
     return Object.keys({ ...a, ...b })
-      .filter(key => !key.startsWith('DCOS_PACKAGE_') && !isDeepStrictEqual(a[key], b[key]))
-      .map(key => {
-        const name = withoutLineBreaks(`${field}.${key}`)
-        return [name, `${name}${key in a ? '' : ' (new)'}${key in b ? '' : ' (removed)'}`]
+      .filter(subKey => !subKey.startsWith('DCOS_PACKAGE_') && !isDeepStrictEqual(a[subKey], b[subKey]))
+      .map(subKey => {
+        const fieldPath = withoutLineBreaks(`${field}.${subKey}`)
+        return [fieldPath, `${fieldPath}${subKey in a ? '' : ' (new)'}${subKey in b ? '' : ' (removed)'}`]
       })
   })
-  return new Map(entries)
+  return new Map(changeEntries)
 }
 
 /**
@@ -178,11 +178,11 @@ function findIgnoredOptions(options: unknown, schema: unknown, prefix = ''): rea
   if (!isObject(options) || !isObject(schema) || !isObject(schema.properties)) return []
   const { properties } = schema
   // Report no unknown names if the schema section accepts arbitrary ones, or defines more options conditionally.
-  const isOpen =
+  const allowsAnyName =
     isObject(schema.additionalProperties) ||
     ['patternProperties', 'dependencies', 'oneOf', 'anyOf', 'allOf'].some(keyword => keyword in schema)
   return Object.entries(options).flatMap(([name, value]) => {
     if (Object.hasOwn(properties, name)) return findIgnoredOptions(value, properties[name], `${prefix}${name}.`)
-    return isOpen ? [] : [withoutLineBreaks(prefix + name)]
+    return allowsAnyName ? [] : [withoutLineBreaks(prefix + name)]
   })
 }

@@ -29,11 +29,11 @@ const servicePlanSchema = z.object({
 export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }, ctx) => {
   const wanted = 'its plans are complete'
   const { scheduler, command } = await findScheduler(ctx, app)
-  const names = await fetchServiceJson(scheduler, '/v1/plans', z.array(z.string()))
+  const planNames = await fetchServiceJson(scheduler, '/v1/plans', z.array(z.string()))
   // Check only the `deploy` and `recovery` plans. An `update` plan is served as `deploy`; others, such as `backup-s3`,
   // only run on request.
-  for (const name of names.includes('recovery') ? ['deploy', 'recovery'] : ['deploy']) {
-    const path = `/v1/plans/${name}`
+  for (const planName of planNames.includes('recovery') ? ['deploy', 'recovery'] : ['deploy']) {
+    const path = `/v1/plans/${planName}`
     const response = await scheduler.request({ path })
     // Treat these HTTP statuses as success, because they still carry a plan: 202 is incomplete (503 in old versions),
     // and 417 has errors.
@@ -42,9 +42,9 @@ export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }
     if (obstacle)
       return {
         well: false,
-        saw: `the plan ${name} ${obstacle}`,
+        saw: `the plan ${planName} ${obstacle}`,
         wanted,
-        remedy: suggest`see the plan:  ${command} plan status ${name}`,
+        remedy: suggest`see the plan:  ${command} plan status ${planName}`,
       }
   }
   return { well: true, saw: wanted, wanted }
@@ -52,38 +52,38 @@ export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }
 
 function findObstacle({ status, errors, phases }: z.output<typeof servicePlanSchema>): string | undefined {
   // Report only the field name: the rest of the error quotes option values (ConfigValidationError).
-  const fields = errors.map(error => /^Field: '([^']+)'/.exec(error)?.[1] ?? 'unnamed')
-  if (errors.length > 0) return `has errors (${formatShortList(fields)})`
+  const invalidFields = errors.map(error => /^Field: '([^']+)'/.exec(error)?.[1] ?? 'unnamed')
+  if (errors.length > 0) return `has errors (${formatShortList(invalidFields)})`
   if (status === 'COMPLETE') return undefined
   const steps = phases.flatMap(phase => phase.steps)
   const openSteps = steps.filter(step => step.status !== 'COMPLETE')
   if (openSteps.length === 0) return `is ${status}`
   const awaitedSteps = openSteps.filter((step, index) => index === 0 || step.status !== 'PENDING')
-  const tasks = formatShortList(awaitedSteps.map(step => `${step.name} (${step.status})`))
-  return `waits for ${tasks}, ${steps.length - openSteps.length} of ${steps.length} done`
+  const awaitedText = formatShortList(awaitedSteps.map(step => `${step.name} (${step.status})`))
+  return `waits for ${awaitedText}, ${steps.length - openSteps.length} of ${steps.length} done`
 }
 
 /** Finds the scheduler the way Admin Router routes `/service/NAME` after a login (dcos/dcos adminrouter, cache.lua). */
 async function findScheduler(
   ctx: ClusterContext,
-  id: string,
+  appId: string,
 ): Promise<{ scheduler: HttpService; command: ShellCommand }> {
   const { marathon } = await findMarathonLeader(ctx)
   const [app, [task, extraTask], agents] = await Promise.all([
-    fetchCurrentDefinition(marathon, 'app', id),
-    fetchRunningTasks(marathon, id),
+    fetchCurrentDefinition(marathon, 'app', appId),
+    fetchRunningTasks(marathon, appId),
     discoverAgents(ctx),
   ])
-  if (!app || !hasSdkPlans(app)) throw new OperationError(`${id} is not a service with plans`)
-  if (!task || extraTask) throw new OperationError(`${task ? 'more than one' : 'no'} scheduler of ${id} is running`)
-  const agent = agents.find(candidate => candidate.id === task.agent)
-  if (!agent) throw new OperationError(`the agent of the scheduler of ${id} is not registered`)
+  if (!app || !hasSdkPlans(app)) throw new OperationError(`${appId} is not a service with plans`)
+  if (!task || extraTask) throw new OperationError(`${task ? 'more than one' : 'no'} scheduler of ${appId} is running`)
+  const agent = agents.find(knownAgent => knownAgent.id === task.agent)
+  if (!agent) throw new OperationError(`the agent of the scheduler of ${appId} is not registered`)
   const port = task.ports[Number(getAppLabel(app, 'DCOS_SERVICE_PORT_INDEX'))]
-  if (!port) throw new OperationError(`the scheduler of ${id} has no port on ${agent.name}`)
-  const word = (label: string) => getAppLabel(app, label) ?? id
+  if (!port) throw new OperationError(`the scheduler of ${appId} has no port on ${agent.name}`)
+  const getLabelOrId = (labelKey: string) => getAppLabel(app, labelKey) ?? appId
   return {
-    scheduler: createNodeServiceHttpClient(ctx, agent.name, { ports: [port], label: `The scheduler of ${id}` }),
-    command: shell`dcos ${word('DCOS_PACKAGE_NAME')} --name=${word('DCOS_SERVICE_NAME')}`,
+    scheduler: createNodeServiceHttpClient(ctx, agent.name, { ports: [port], label: `The scheduler of ${appId}` }),
+    command: shell`dcos ${getLabelOrId('DCOS_PACKAGE_NAME')} --name=${getLabelOrId('DCOS_SERVICE_NAME')}`,
   }
 }
 
@@ -96,13 +96,13 @@ export const addSdkPlanStateToStallErrors = (handler: ActionHandler<'put-app'>):
   perform: (action, ctx, stepContext) =>
     handler.perform(action, ctx, stepContext).catch(async error => {
       if (!(error instanceof DeploymentStalledError && 'package' in action.source)) throw error
-      const verdict = await sdkPlansCompleteCheck(
+      const planVerdict = await sdkPlansCompleteCheck(
         { ask: 'plans-complete', app: action.id },
         ctx,
         stepContext.signal,
       ).catch(() => undefined)
-      throw verdict?.well === false
-        ? new DeploymentStalledError(`${error.saw}; ${verdict.saw}`, error.deployments)
+      throw planVerdict?.well === false
+        ? new DeploymentStalledError(`${error.saw}; ${planVerdict.saw}`, error.deployments)
         : error
     }),
 })

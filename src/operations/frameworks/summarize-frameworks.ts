@@ -62,14 +62,14 @@ export function summarizeFrameworks(
     const registrations = (frameworksByKey.get(key) ?? []).toSorted(
       (a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state),
     )
-    const [primary] = registrations
+    const [mainRegistration] = registrations
     const held = reservedByKey.get(key) ?? []
     const users = held.flatMap(({ role }) => findFrameworksUsingRole(role, frameworks)).filter(user => user !== key)
     return {
-      name: primary?.name ?? key,
+      name: mainRegistration?.name ?? key,
       key,
-      state: primary?.state ?? 'unknown',
-      removedAt: primary?.removedAt ?? null,
+      state: mainRegistration?.state ?? 'unknown',
+      removedAt: mainRegistration?.removedAt ?? null,
       isConnected: registrations.some(({ isConnected }) => isConnected),
       tasks: registrations.reduce((sum, { tasks }) => sum + tasks, 0),
       reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(sumReservations),
@@ -92,24 +92,24 @@ export const findFrameworksUsingRole = (role: string, frameworks: readonly Mesos
 function findRoleOwner(role: string, frameworks: readonly MesosFramework[], isThere: (key: string) => boolean): string {
   const service = getServiceNameFromRole(role)
   if (service !== undefined && isThere(service)) return service
-  const [firstUser, ...otherUsers] = findFrameworksUsingRole(role, frameworks)
-  if (otherUsers.length > 0) return role
-  return firstUser ?? service ?? role
+  const [firstFramework, ...otherFrameworks] = findFrameworksUsingRole(role, frameworks)
+  if (otherFrameworks.length > 0) return role
+  return firstFramework ?? service ?? role
 }
 
 type Held = ReservedResource & { readonly agent: string; readonly hostname: string }
 
 function sumReservations(held: readonly Held[]): ReservedOnAgent {
-  const sum = (name: string) =>
+  const sumResource = (name: string) =>
     held.reduce((total, { resource }) => total + (resource.name === name ? (resource.scalar?.value ?? 0) : 0), 0)
   const [{ agent, hostname } = { agent: '', hostname: '' }] = held
   return {
     agent,
     hostname,
     roles: [...new Set(held.map(({ role }) => role))].sort(),
-    cpus: sum('cpus'),
-    mem: sum('mem'),
-    disk: sum('disk'),
+    cpus: sumResource('cpus'),
+    mem: sumResource('mem'),
+    disk: sumResource('disk'),
     volumes: held.flatMap(({ role, resource }) => {
       const id = getPersistentVolumeId(resource)
       return id === undefined ? [] : [{ id, role, mib: resource.scalar?.value ?? 0 }]

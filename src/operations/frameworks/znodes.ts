@@ -30,8 +30,8 @@ export interface ServiceZnodeScan {
 
 export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZnodeScan> {
   const services = new Map<string, ServiceZnodeSummary>()
-  const { unreadable, bounds } = await withBatchClient(ctx, pipe =>
-    walkZnodes(pipe, '/', {
+  const { unreadable, bounds } = await withBatchClient(ctx, batchClient =>
+    walkZnodes(batchClient, '/', {
       isWanted: path => path.startsWith(serviceZnodePrefix),
       onZnode: znode => add(services, znode),
     }),
@@ -39,12 +39,12 @@ export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZno
   return { services, unreadable: unreadable.map(znodeKeyToPath), upTo: bounds.last }
 }
 
-function add(services: Map<string, ServiceZnodeSummary>, { path, data, stat }: WalkedZnode): void {
+function add(summaryByService: Map<string, ServiceZnodeSummary>, { path, data, stat }: WalkedZnode): void {
   if (path === '/') return
   const rootPath = znodeKeyToPath(path.split('/', 2).join('/'))
-  const key = rootPath.slice(serviceZnodePrefix.length)
+  const serviceKey = rootPath.slice(serviceZnodePrefix.length)
   const changedAt = new Date(readMtime(stat)).toISOString()
-  const totals = services.get(key) ?? {
+  const serviceSummary = summaryByService.get(serviceKey) ?? {
     path: rootPath,
     znodes: 0,
     bytes: 0,
@@ -52,11 +52,11 @@ function add(services: Map<string, ServiceZnodeSummary>, { path, data, stat }: W
     changed: changedAt,
     held: 0,
   }
-  services.set(key, {
-    ...totals,
-    znodes: totals.znodes + 1,
-    bytes: totals.bytes + (data?.length ?? 0),
-    changed: [changedAt, totals.changed].sort()[1] ?? changedAt,
-    held: totals.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
+  summaryByService.set(serviceKey, {
+    ...serviceSummary,
+    znodes: serviceSummary.znodes + 1,
+    bytes: serviceSummary.bytes + (data?.length ?? 0),
+    changed: [changedAt, serviceSummary.changed].sort()[1] ?? changedAt,
+    held: serviceSummary.held + (readEphemeralOwner(stat) === 0n ? 0 : 1),
   })
 }

@@ -50,9 +50,9 @@ const maxFileBytes = 32 * 1024 * 1024
 export async function readBackedUpClusterFileAndHosts(
   store: Store,
   name: string,
-  access: SignerAndIdentity,
+  signerAndIdentity: SignerAndIdentity,
 ): Promise<ControlFiles> {
-  const { cluster, key } = await findSigned(store, name, access.signer)
+  const { cluster, key } = await findSigned(store, name, signerAndIdentity.signer)
   const catalog = await openCatalog(store, cluster, { signers: [parseSigner(key)] })
   const skipped: string[] = []
   let signedCount = 0
@@ -61,54 +61,54 @@ export async function readBackedUpClusterFileAndHosts(
     if (entry.kind !== 'whole' || entry.signed.by !== 'trusted') continue
     signedCount++
     const { backup, manifest } = entry
-    const clusterFile = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))
+    const fileObject = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))
     const hosts = manifest.objects.find(object => hasObjectKind(object, 'known-hosts'))
-    if (!clusterFile || (!hosts && clusterFile.content.connect === undefined)) continue
-    const damagedObjects = await findDamagedObjects(store, name, manifest, hosts ? [clusterFile, hosts] : [clusterFile])
+    if (!fileObject || (!hosts && fileObject.content.connect === undefined)) continue
+    const damagedObjects = await findDamagedObjects(store, name, manifest, hosts ? [fileObject, hosts] : [fileObject])
     if (damagedObjects.length > 0) {
       skipped.push(`${backup} was skipped: ${damagedObjects.map(formatDamagedObject).join(', ')}.`)
       continue
     }
     if (entry.problem) skipped.push(`Its cluster file is intact, but ${backup} is not good: ${entry.problem.why}.`)
-    const read = (object: BackupObject) => readText(store, entry, object, access.identity)
-    return { manifest, key, clusterFile: await read(clusterFile), hosts: hosts && (await read(hosts)), skipped }
+    const read = (object: BackupObject) => readText(store, entry, object, signerAndIdentity.identity)
+    return { manifest, key, clusterFile: await read(fileObject), hosts: hosts && (await read(hosts)), skipped }
   }
-  const message = `${signedCount} backups of ${name} were signed by ${access.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
-  throw nothingWrittenError('CHECK_FAILED', [message, ...skipped.slice(0, 5)], askClusterSuggestion)
+  const failureMessage = `${signedCount} backups of ${name} were signed by ${signerAndIdentity.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
+  throw nothingWrittenError('CHECK_FAILED', [failureMessage, ...skipped.slice(0, 5)], askClusterSuggestion)
 }
 
 /** Finds the signer's full public key and the cluster's id in a signed backup, given only a fingerprint and a name. */
 async function findSigned(
   store: Store,
-  name: string,
-  signer: string,
+  clusterName: string,
+  signerFingerprint: string,
 ): Promise<{ readonly cluster: Manifest['cluster']; readonly key: string }> {
-  const folders = (await listBackupFolders(store, name)).filter(isFinishedBackupFolder)
-  for (const { backup } of folders.toReversed()) {
-    const result = await readManifest(store, name, backup)
-    if (!('manifest' in result) || result.manifest.cluster.name !== name) continue
-    const signature = await checkBackupSignature(store, name, result.manifest, [])
-    if (signature.by === 'unknown-signer' && signature.fingerprint === signer)
-      return { cluster: result.manifest.cluster, key: signature.key }
+  const backupFolders = (await listBackupFolders(store, clusterName)).filter(isFinishedBackupFolder)
+  for (const { backup } of backupFolders.toReversed()) {
+    const manifestResult = await readManifest(store, clusterName, backup)
+    if (!('manifest' in manifestResult) || manifestResult.manifest.cluster.name !== clusterName) continue
+    const signatureCheck = await checkBackupSignature(store, clusterName, manifestResult.manifest, [])
+    if (signatureCheck.by === 'unknown-signer' && signatureCheck.fingerprint === signerFingerprint)
+      return { cluster: manifestResult.manifest.cluster, key: signatureCheck.key }
   }
-  const message = `None of the ${folders.length} backups of ${name} in ${store.where} was signed by ${signer}.`
-  throw nothingWrittenError('CHECK_FAILED', message, askClusterSuggestion)
+  const failureMessage = `None of the ${backupFolders.length} backups of ${clusterName} in ${store.where} was signed by ${signerFingerprint}.`
+  throw nothingWrittenError('CHECK_FAILED', failureMessage, askClusterSuggestion)
 }
 
 async function readText(
   store: Store,
   { backup, manifest }: AssessedBackup,
   object: BackupObject,
-  identity: string | undefined,
+  identityPath: string | undefined,
 ): Promise<string> {
   const isEncrypted = object.name.endsWith('.age')
-  if (isEncrypted && identity === undefined)
+  if (isEncrypted && identityPath === undefined)
     throw nothingWrittenError(
       'USAGE',
       `${backup} is encrypted.`,
       suggest`name the file that age-keygen wrote:  --age-identity FILE`,
     )
-  const decrypt = isEncrypted && identity !== undefined ? await loadAgeDecrypter(identity) : undefined
-  const plaintext = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
-  return (await readStreamToBuffer(plaintext, maxFileBytes)).toString()
+  const decrypt = isEncrypted && identityPath !== undefined ? await loadAgeDecrypter(identityPath) : undefined
+  const plainStream = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
+  return (await readStreamToBuffer(plainStream, maxFileBytes)).toString()
 }

@@ -51,14 +51,14 @@ export const hasBackupSetupFlags = (flags: BackupSetupFlags): boolean =>
  * @throws DcosctlError
  */
 export async function planBackupSetup(flags: BackupSetupFlags, path: string): Promise<BackupSetup | undefined> {
-  const { 'encrypt-to': recipients = [], 'new-age-key': keyFile, 'no-encryption': isPlain = false } = flags
+  const { 'encrypt-to': recipients = [], 'new-age-key': keyFile, 'no-encryption': isUnencrypted = false } = flags
   const isEncrypted = recipients.length > 0 || keyFile !== undefined
   if (!hasBackupSetupFlags(flags)) return undefined
   if (flags.store === undefined)
     throw usageError('Say where the backups go, too.', suggest`add:  --store DIRECTORY or --store s3://BUCKET/PREFIX`)
-  if (isEncrypted === isPlain)
+  if (isEncrypted === isUnencrypted)
     throw usageError(
-      isPlain ? '--no-encryption contradicts --encrypt-to and --new-age-key.' : 'Say who can read the backups.',
+      isUnencrypted ? '--no-encryption contradicts --encrypt-to and --new-age-key.' : 'Say who can read the backups.',
       suggest`whoever has a new key:  --new-age-key FILE`,
       suggest`whoever has a key that exists:  --encrypt-to age1…`,
       suggest`or everybody who can read the store:  --no-encryption`,
@@ -70,8 +70,8 @@ export async function planBackupSetup(flags: BackupSetupFlags, path: string): Pr
   if ('directory' in store && (await isSameFile(store.directory, path)))
     throw usageError('--store names the cluster file.', 'choose another folder')
   await assertStoreUsable(store)
-  const encryption = [...new Set([...(newKey ? [newKey.recipient] : []), ...recipients])]
-  return { store, encryption: isPlain ? 'none' : encryption, newKey }
+  const allRecipients = [...new Set([...(newKey ? [newKey.recipient] : []), ...recipients])]
+  return { store, encryption: isUnencrypted ? 'none' : allRecipients, newKey }
 }
 
 const isSameFile = async (path: string, otherPath: string): Promise<boolean> =>
@@ -87,41 +87,41 @@ function checkRecipient(text: string): void {
       '--encrypt-to takes the public key of age, which begins with age1.',
       suggest`print it from a key file:  age-keygen -y FILE`,
     )
-  const reason = findRecipientProblem(text)
-  if (reason !== undefined) throw usageError(`--encrypt-to ${text} ${reason}`)
+  const problem = findRecipientProblem(text)
+  if (problem !== undefined) throw usageError(`--encrypt-to ${text} ${problem}`)
 }
 
 /** Validates the path for a new age key, and returns it as an absolute path. */
-async function checkKeyFile(input: string, store: StoreSetting, clusterFile: string): Promise<string> {
-  if (input.trim() === '' || input === '-' || input.endsWith('/') || /^[^/]*:/.test(input))
+async function checkKeyFile(rawPath: string, store: StoreSetting, clusterFilePath: string): Promise<string> {
+  if (rawPath.trim() === '' || rawPath === '-' || rawPath.endsWith('/') || /^[^/]*:/.test(rawPath))
     throw usageError(
       '--new-age-key takes the name of a new file on this host.',
       suggest`for example:  --new-age-key age.key`,
     )
-  assertNoLeadingTilde('--new-age-key', input)
-  const path = resolve(input)
-  if ('directory' in store && (await isPathInsideFolder(store.directory, path)))
+  assertNoLeadingTilde('--new-age-key', rawPath)
+  const keyPath = resolve(rawPath)
+  if ('directory' in store && (await isPathInsideFolder(store.directory, keyPath)))
     throw usageError(
-      `${path} is in the store ${store.directory}. Whoever gets the backups would get their key, too.`,
+      `${keyPath} is in the store ${store.directory}. Whoever gets the backups would get their key, too.`,
       suggest`choose a file outside the store:  --new-age-key FILE`,
     )
-  for (const reservedPath of [clusterFile, `${clusterFile}.known_hosts`])
-    if (await isSameFile(path, reservedPath))
+  for (const reservedPath of [clusterFilePath, `${clusterFilePath}.known_hosts`])
+    if (await isSameFile(keyPath, reservedPath))
       throw usageError(`init needs ${reservedPath} for itself.`, suggest`choose another:  --new-age-key FILE`)
-  if (await pathOrLinkExists(path))
+  if (await pathOrLinkExists(keyPath))
     throw usageError(
-      `${path} already exists, and init never overwrites a key.`,
+      `${keyPath} already exists, and init never overwrites a key.`,
       suggest`choose another file:  --new-age-key FILE`,
-      suggest`or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${path})"`,
+      suggest`or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${keyPath})"`,
     )
-  await assertPathCreatable(path)
-  return path
+  await assertPathCreatable(keyPath)
+  return keyPath
 }
 
 async function generateAgeKey(path: string): Promise<NewAgeKey> {
   const { generateX25519Identity, identityToRecipient } = await import('age-encryption')
-  const identity = await generateX25519Identity()
-  return { path, recipient: await identityToRecipient(identity), identity: new Secret(identity) }
+  const privateKey = await generateX25519Identity()
+  return { path, recipient: await identityToRecipient(privateKey), identity: new Secret(privateKey) }
 }
 
 /**
@@ -150,7 +150,7 @@ export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile
     }
     await writeFile()
   } catch (error) {
-    await Promise.allSettled(undoSteps.map(step => step()))
+    await Promise.allSettled(undoSteps.map(undoStep => undoStep()))
     throw error
   }
 }

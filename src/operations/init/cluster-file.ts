@@ -56,9 +56,9 @@ export async function writeClusterFile(
     backups ? stringify({ store: backups.store, encryption: backups.encryption }, { lineWidth: 0 }) : storeSuggestions,
     ...hints,
   ].join('\n')
-  const parsed = parseClusterFile(text)
-  if ('findings' in parsed)
-    throw new Error(`the cluster file that was made has findings: ${JSON.stringify(parsed.findings)}`)
+  const parseResult = parseClusterFile(text)
+  if ('findings' in parseResult)
+    throw new Error(`the cluster file that was made has findings: ${JSON.stringify(parseResult.findings)}`)
   await writeNewPrivateFile(path, text)
 }
 
@@ -68,26 +68,26 @@ export async function writeClusterFile(
  */
 export async function writeNewPrivateFile(path: string, text: string): Promise<void> {
   try {
-    const file = await open(path, 'wx', 0o600)
+    const fileHandle = await open(path, 'wx', 0o600)
     try {
-      await file.writeFile(text)
-      await file.sync()
+      await fileHandle.writeFile(text)
+      await fileHandle.sync()
     } catch (error) {
       await rm(path, { force: true })
       throw error
     } finally {
-      await file.close()
+      await fileHandle.close()
     }
   } catch (error) {
     throw usageError(`${path} can't be written: ${errorMessage(error)}.`)
   }
 }
 
-export const toClusterFileSshSection = (access: DiscoveredSshSettings): Partial<DiscoveredSshSettings> => ({
-  ...(access.user ? { user: access.user } : {}),
-  ...(access.jump ? { jump: access.jump } : {}),
-  ...(access.identities.length > 0 ? { identities: [...access.identities] } : {}),
-  ...(access.knownHosts.length > 0 ? { knownHosts: [...access.knownHosts] } : {}),
+export const toClusterFileSshSection = (sshSettings: DiscoveredSshSettings): Partial<DiscoveredSshSettings> => ({
+  ...(sshSettings.user ? { user: sshSettings.user } : {}),
+  ...(sshSettings.jump ? { jump: sshSettings.jump } : {}),
+  ...(sshSettings.identities.length > 0 ? { identities: [...sshSettings.identities] } : {}),
+  ...(sshSettings.knownHosts.length > 0 ? { knownHosts: [...sshSettings.knownHosts] } : {}),
 })
 
 const storeSuggestions = `# store: { s3: { bucket: my-backups, region: eu-central-1 } }
@@ -126,10 +126,10 @@ export const formatConnectionStringClusterFile = (
 
 export function formatDcosClusterFile(
   { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
-  name: string | undefined,
+  nameOverride: string | undefined,
 ): ClusterFileParts {
   const settings = stringify({
-    cluster: { name: name ?? sanitizeClusterName(clusterName), id: clusterId },
+    cluster: { name: nameOverride ?? sanitizeClusterName(clusterName), id: clusterId },
     masters: masters.map(({ name: masterName, address, host }) => ({
       name: masterName,
       address,
@@ -144,6 +144,6 @@ export function formatDcosClusterFile(
 
 /** Returns Mesos' name for the cluster, with invalid characters replaced by dashes. */
 function sanitizeClusterName(clusterName: string | undefined): string {
-  const name = (clusterName ?? '').replaceAll(/[^A-Za-z0-9.-]+/g, '-').replaceAll(/^[-.]+|[-.]+$/g, '')
-  return name || 'dcos'
+  const sanitizedName = (clusterName ?? '').replaceAll(/[^A-Za-z0-9.-]+/g, '-').replaceAll(/^[-.]+|[-.]+$/g, '')
+  return sanitizedName || 'dcos'
 }

@@ -32,32 +32,32 @@ export interface ConnectedEnsemble {
 
 /**
  * Checks that every server serves, that they are one ensemble, and that a session can read it.
- * @param mayBeEmpty true if the ensemble is to get a backup, which creates the chroot
+ * @param mayLackChroot true if the ensemble is to get a backup, which creates the chroot
  * @throws DcosctlError USAGE, REFUSED
  */
 export async function queryServersOfConnectionString(
-  text: string,
+  connectionString: string,
   zookeeper: ZookeeperSecuritySettings | undefined,
-  mayBeEmpty: boolean,
+  mayLackChroot: boolean,
 ): Promise<ConnectedEnsemble> {
-  const parsed = parseConnectionString(text)
-  if ('problem' in parsed)
-    throw usageError(`--connect ${parsed.problem}.`, suggest`for example:  --connect zk1:2181,zk2:2181/solr`)
-  const connect = formatConnectionString(parsed)
+  const parsedConnection = parseConnectionString(connectionString)
+  if ('problem' in parsedConnection)
+    throw usageError(`--connect ${parsedConnection.problem}.`, suggest`for example:  --connect zk1:2181,zk2:2181/solr`)
+  const connect = formatConnectionString(parsedConnection)
   const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
-  const file = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
-  const ctx = createClusterContext(file, process.env)
+  const clusterFile = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
+  const ctx = createClusterContext(clusterFile, process.env)
   const servers = await queryEveryServer(ctx).catch(withFlags)
   assertOneEnsemble(servers)
-  if (!(await listTopLevelZnodes(ctx).catch(withFlags)) && !mayBeEmpty)
+  if (!(await listTopLevelZnodes(ctx).catch(withFlags)) && !mayLackChroot)
     throw refusedError(
-      `${parsed.chroot} does not exist on these servers.`,
+      `${parsedConnection.chroot} does not exist on these servers.`,
       'check the end of the connection string',
       suggest`or, to restore it from a backup, add:  --from STORE`,
     )
-  const members = (await readServerLines(ctx).catch(() => [])).length
-  const note = `The ensemble has ${members} servers. dcosctl checks only those that you name.`
-  return { connect, servers, notes: members > servers.length ? [note] : [] }
+  const memberCount = (await readServerLines(ctx).catch(() => [])).length
+  const moreServersNote = `The ensemble has ${memberCount} servers. dcosctl checks only those that you name.`
+  return { connect, servers, notes: memberCount > servers.length ? [moreServersNote] : [] }
 }
 
 function withFlags(error: unknown): never {

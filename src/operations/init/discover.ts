@@ -66,31 +66,31 @@ const timeoutMs = 30_000
  * @throws DcosctlError REFUSED if the host is neither a DC/OS master nor runs ZooKeeper, or a node can't be reached
  */
 export async function discoverClusterFromHost(
-  input: DiscoveryOptions,
-  log: (text: string) => void,
+  options: DiscoveryOptions,
+  log: (message: string) => void,
 ): Promise<DiscoveredCluster | DiscoveredEnsemble> {
-  const logins = new DiscoverySshHostPool(input.master, input, input.newKnownHosts, log)
+  const hostPool = new DiscoverySshHostPool(options.master, options, options.newKnownHosts, log)
   try {
-    log(`Asking ${input.master} …`)
-    const host = await logins.reachFirst()
-    const runAs = await chooseRunAs(host, log)
+    log(`Asking ${options.master} …`)
+    const firstHost = await hostPool.reachFirst()
+    const runAs = await chooseRunAs(firstHost, log)
     const { roles } = parseNodeStatus(
-      (await host.run(nodeStatusScript, { purpose: 'reading its role', runAs, timeoutMs })).stdout,
+      (await firstHost.run(nodeStatusScript, { purpose: 'reading its role', runAs, timeoutMs })).stdout,
     )
     const isEnsemble =
-      input.expectedKind === 'zookeeper'
+      options.expectedKind === 'zookeeper'
         ? !roles.includes('master')
-        : roles.length === 0 && (await listZookeeperProcesses(host, runAs)).processes.length > 0
-    return await (isEnsemble ? discoverEnsemble(logins, runAs, input, log) : discoverDcos(logins, runAs, log))
+        : roles.length === 0 && (await listZookeeperProcesses(firstHost, runAs)).processes.length > 0
+    return await (isEnsemble ? discoverEnsemble(hostPool, runAs, options, log) : discoverDcos(hostPool, runAs, log))
   } finally {
-    await logins.close()
+    await hostPool.close()
   }
 }
 
 async function discoverDcos(
   hosts: DiscoverySshHostPool,
   runAs: RunAs,
-  log: (text: string) => void,
+  log: (message: string) => void,
 ): Promise<DiscoveredCluster> {
   const firstNode = hosts.firstNode.name
   const host = await hosts.host(firstNode)
@@ -98,39 +98,39 @@ async function discoverDcos(
   if ((await host.run(detectStrictModeScript, { purpose: 'checking for strict mode', runAs, timeoutMs })).exit === 0)
     throw initRefusal(strictModeUnsupportedMessage)
   if (detectIp !== firstNode) await hosts.reachFirst(detectIp)
-  const rows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, firstNode, 'exhibitor'))
-  const addresses = [...new Set([...rows.map(({ hostname }) => hostname), detectIp])]
-  log(`Masters: ${addresses.join(', ')}.`)
+  const exhibitorRows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, firstNode, 'exhibitor'))
+  const masterAddresses = [...new Set([...exhibitorRows.map(({ hostname }) => hostname), detectIp])]
+  log(`Masters: ${masterAddresses.join(', ')}.`)
 
-  throwFirstLoginFailure(await hosts.reachOthers(addresses.filter(address => address !== detectIp)))
-  const nameOf = (address: string) => (address === detectIp ? firstNode : address)
-  const masters = await mapParallel(addresses, maxParallelNodes, async address => {
-    const master = await hosts.host(nameOf(address))
-    const identity = await identifyMaster(master, runAs)
-    if (identity.clusterId !== clusterId)
-      throw initRefusal(`${master.name} belongs to cluster ${identity.clusterId}, ${firstNode} to ${clusterId}.`)
-    if (identity.detectIp !== address)
-      throw wrongAddressError(master.name, `${identity.detectIp}, but the other masters know it as ${address}`)
+  throwFirstLoginFailure(await hosts.reachOthers(masterAddresses.filter(address => address !== detectIp)))
+  const getLoginName = (address: string) => (address === detectIp ? firstNode : address)
+  const masters = await mapParallel(masterAddresses, maxParallelNodes, async address => {
+    const master = await hosts.host(getLoginName(address))
+    const masterIdentity = await identifyMaster(master, runAs)
+    if (masterIdentity.clusterId !== clusterId)
+      throw initRefusal(`${master.name} belongs to cluster ${masterIdentity.clusterId}, ${firstNode} to ${clusterId}.`)
+    if (masterIdentity.detectIp !== address)
+      throw wrongAddressError(master.name, `${masterIdentity.detectIp}, but the other masters know it as ${address}`)
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
   })
-  const leader = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, firstNode, 'mesos'))
-  const leaderName = nameOf(addresses.find(address => address === leader) ?? detectIp)
+  const leaderAddress = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, firstNode, 'mesos'))
+  const leaderName = getLoginName(masterAddresses.find(address => address === leaderAddress) ?? detectIp)
   const mesos = createNodeServiceHttpClient({ hosts }, leaderName, 'mesos')
-  const [name, listedAgents] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
+  const [mesosName, listedAgents] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
   log(`Agents: ${listedAgents.length}.`)
   const agentAddresses = listedAgents.map(({ address }) => address)
   const agents = await discoverAgents(hosts, agentAddresses, log)
-  const names = assignNodeNames([...masters, ...agents], [bootstrapHostName])
-  const withNames = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
+  const nameByAddress = assignNodeNames([...masters, ...agents], [bootstrapHostName])
+  const nameAndSortNodes = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
     nodes
-      .map(({ hostname, ...node }) => ({ name: names.get(node.address) ?? hostname, ...node }))
+      .map(({ hostname, ...node }) => ({ name: nameByAddress.get(node.address) ?? hostname, ...node }))
       .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const jumpMaster = hosts.firstNode.jump === 'none' ? detectIp : undefined
   return {
     clusterId,
-    clusterName: name,
-    masters: withNames(masters),
-    agents: withNames(agents),
+    clusterName: mesosName,
+    masters: nameAndSortNodes(masters),
+    agents: nameAndSortNodes(agents),
     access: hosts.access,
     jumpMaster,
   }
@@ -138,26 +138,26 @@ async function discoverDcos(
 
 /** Logs in to the agents to read their names. Unreachable ones are left out; dcosctl finds them later through Mesos. */
 async function discoverAgents(
-  hosts: DiscoverySshHostPool,
+  hostPool: DiscoverySshHostPool,
   hostnames: readonly string[],
-  log: (text: string) => void,
+  log: (message: string) => void,
 ): Promise<SeenNode[]> {
   // While Mesos waits for an agent to re-register, it only knows the host name that the agent chose.
   const addresses = hostnames.filter(isIpv4Address)
   if (addresses.length < hostnames.length)
     log(`Not added to the file, because Mesos still waits for them: ${hostnames.length - addresses.length}.`)
-  const failures = await hosts.reachOthers(addresses)
-  for (const [address, reason] of failures)
-    log(`Not added to the file, because it can't be reached: ${address}: ${errorMessage(reason)}`)
-  const reachable = addresses.filter(address => !failures.has(address))
-  return mapParallel(reachable, maxParallelNodes, async address => ({
-    hostname: await readHostName(await hosts.host(address)),
+  const loginFailures = await hostPool.reachOthers(addresses)
+  for (const [address, loginError] of loginFailures)
+    log(`Not added to the file, because it can't be reached: ${address}: ${errorMessage(loginError)}`)
+  const reachableAddresses = addresses.filter(address => !loginFailures.has(address))
+  return mapParallel(reachableAddresses, maxParallelNodes, async address => ({
+    hostname: await readHostName(await hostPool.host(address)),
     address,
   }))
 }
 
 /** Returns `root` if sudo works without a password, else `login`. Only the cluster file can supply a password. */
-async function chooseRunAs(host: Host, log: (text: string) => void): Promise<InspectionUser> {
+async function chooseRunAs(host: Host, log: (message: string) => void): Promise<InspectionUser> {
   try {
     await host.run('true', { purpose: 'trying sudo', runAs: 'root', timeoutMs })
     return 'root'
@@ -183,5 +183,5 @@ async function identifyMaster(
   return { clusterId, detectIp }
 }
 
-const wrongAddressError = (node: string, output: string): DcosctlError =>
-  initRefusal(`detect_ip on ${node} prints ${output}.`, `on ${node}, correct ${detectIpFile}`)
+const wrongAddressError = (node: string, outputDescription: string): DcosctlError =>
+  initRefusal(`detect_ip on ${node} prints ${outputDescription}.`, `on ${node}, correct ${detectIpFile}`)

@@ -46,66 +46,66 @@ export const initRefusal = (message: string, ...suggestions: readonly Suggestion
  * @throws DcosctlError REFUSED
  */
 export async function discoverEnsemble(
-  logins: DiscoverySshHostPool,
+  hostPool: DiscoverySshHostPool,
   as: InspectionUser,
   { clientPort: port, usesTls = false }: { readonly clientPort: number | undefined; readonly usesTls?: boolean },
-  log: (text: string) => void,
+  log: (message: string) => void,
 ): Promise<DiscoveredEnsemble> {
-  const host = await logins.host(logins.firstNode.name)
+  const host = await hostPool.host(hostPool.firstNode.name)
   const firstServer = await findServer(host, { as, usesTls }, setup => port === undefined || hasClientPort(setup, port))
   if (firstServer.servers.length > 0) log(`Members: ${firstServer.servers.map(line => line.host).join(', ')}.`)
   const peers = await Promise.all(
     firstServer.servers
       .filter(({ id }) => id !== firstServer.myid)
-      .map(async line => ({ ...line, address: await resolveOnHost(host, line.host) })),
+      .map(async serverLine => ({ ...serverLine, address: await resolveOnHost(host, serverLine.host) })),
   )
   const addresses = [firstServer.address, ...peers.map(({ address }) => address)]
-  if (new Set(addresses).size < addresses.length || peers.some(line => isLoopbackHost(line.address)))
+  if (new Set(addresses).size < addresses.length || peers.some(peer => isLoopbackHost(peer.address)))
     throw initRefusal('Several members of this ensemble run on one host. dcosctl needs a host for each.')
-  const dialHosts = await Promise.all(
-    peers.map(line => (isIPv4(host.name) ? line.address : preferResolvableName(line.host, line.address))),
+  const peerSshHosts = await Promise.all(
+    peers.map(peer => (isIPv4(host.name) ? peer.address : preferResolvableName(peer.host, peer.address))),
   )
-  logins.firstNode = { ...logins.firstNode, address: firstServer.address }
-  const failures = await logins.reachOthers(dialHosts)
-  const ipv6 = [...failures.keys()].find(isIPv6)
-  if (ipv6 !== undefined)
+  hostPool.firstNode = { ...hostPool.firstNode, address: firstServer.address }
+  const loginFailures = await hostPool.reachOthers(peerSshHosts)
+  const failedIpv6 = [...loginFailures.keys()].find(isIPv6)
+  if (failedIpv6 !== undefined)
     throw initRefusal(
-      `The server lines have only the IPv6 address ${ipv6} of a member, and the login there failed: ${errorMessage(failures.get(ipv6))}`,
+      `The server lines have only the IPv6 address ${failedIpv6} of a member, and the login there failed: ${errorMessage(loginFailures.get(failedIpv6))}`,
       `on ${host.name}, give each member's IPv6 and IPv4 address the same name in /etc/hosts or in DNS`,
     )
-  throwFirstLoginFailure(failures)
-  const peerLookups = peers.map(async (line, index) =>
+  throwFirstLoginFailure(loginFailures)
+  const peerLookups = peers.map(async (peer, index) =>
     findServer(
-      await logins.host(dialHosts[index] ?? ''),
+      await hostPool.host(peerSshHosts[index] ?? ''),
       { as, usesTls },
-      setup => matchesZooCfgServerLine(line, setup),
+      setup => matchesZooCfgServerLine(peer, setup),
       firstServer.clientPort,
     ),
   )
   const allServers = [firstServer, ...(await Promise.all(peerLookups))].toSorted(
     (a, b) => (a.myid ?? 0) - (b.myid ?? 0),
   )
-  const idsOf = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
-  const outlier = allServers.find(server => idsOf(server) !== idsOf(firstServer))
-  if (outlier)
+  const formatServerIds = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
+  const differingServer = allServers.find(server => formatServerIds(server) !== formatServerIds(firstServer))
+  if (differingServer)
     throw initRefusal(
-      `The members disagree: ${host.name} lists the servers ${idsOf(firstServer)}, and ${outlier.host.name} lists ${idsOf(outlier)}.`,
-      `compare the server lines of ${outlier.dynamicConfig ?? outlier.config} on both`,
+      `The members disagree: ${host.name} lists the servers ${formatServerIds(firstServer)}, and ${differingServer.host.name} lists ${formatServerIds(differingServer)}.`,
+      `compare the server lines of ${differingServer.dynamicConfig ?? differingServer.config} on both`,
     )
   const members = allServers.map(server =>
-    toMember(server, allServers, server === firstServer ? logins.firstNode.jump : undefined),
+    toMember(server, allServers, server === firstServer ? hostPool.firstNode.jump : undefined),
   )
   const isWithoutSudo = as === 'login' && (await ownsAllServers(allServers))
   if (isWithoutSudo) log('The login user runs ZooKeeper, so checks and backups work without sudo. A restore needs it.')
-  return { members, access: logins.access, isWithoutSudo }
+  return { members, access: hostPool.access, isWithoutSudo }
 }
 
 async function ownsAllServers(servers: readonly RunningServer[]): Promise<boolean> {
-  const checks = servers.map(async ({ host, process }) => {
+  const ownershipChecks = servers.map(async ({ host, process }) => {
     const { stdout } = await host.run('id -un', { purpose: 'reading the login user', runAs: 'login', timeoutMs })
     return stdout.trim() === process.user
   })
-  return (await Promise.all(checks)).every(Boolean)
+  return (await Promise.all(ownershipChecks)).every(Boolean)
 }
 
 /**
@@ -115,28 +115,28 @@ async function ownsAllServers(servers: readonly RunningServer[]): Promise<boolea
 export const matchesZooCfgServerLine = (
   { id, quorumPort }: ZooCfgServer,
   { myid, servers }: Pick<ZookeeperSetup, 'myid' | 'servers'>,
-): boolean => myid === id && servers.some(line => line.id === id && line.quorumPort === quorumPort)
+): boolean => myid === id && servers.some(serverLine => serverLine.id === id && serverLine.quorumPort === quorumPort)
 
 /**
  * Finds the matching ZooKeeper server on a host.
- * @param defaultPort the client port to prefer if several servers match
+ * @param preferredPort the client port to prefer if several servers match
  */
 async function findServer(
   host: Host,
   { as, usesTls }: { readonly as: InspectionUser; readonly usesTls: boolean },
   isMatch: (setup: ZookeeperSetup) => boolean,
-  defaultPort?: number,
+  preferredPort?: number,
 ): Promise<RunningServer> {
   const { addresses, processes } = await listZookeeperProcesses(host, as)
-  const inspections = await Promise.allSettled(
+  const setupResults = await Promise.allSettled(
     processes.map(async process => ({ ...(await readSetupOfProcess(host, as, process)), process })),
   )
-  const matches = inspections.flatMap(result =>
-    result.status === 'fulfilled' && isMatch(result.value) ? [result.value] : [],
+  const matches = setupResults.flatMap(setupResult =>
+    setupResult.status === 'fulfilled' && isMatch(setupResult.value) ? [setupResult.value] : [],
   )
   const server =
-    matches.length === 1 ? matches[0] : matches.find(match => defaultPort && hasClientPort(match, defaultPort))
-  if (!server) throw noServerError(host, inspections, matches.length)
+    matches.length === 1 ? matches[0] : matches.find(match => preferredPort && hasClientPort(match, preferredPort))
+  if (!server) throw noServerError(host, setupResults, matches.length)
   const found = { ...server, ...chooseClientPort(host, server, usesTls) }
   if (isIPv6(found.clientHost ?? ''))
     throw initRefusal(
@@ -147,12 +147,12 @@ async function findServer(
   const names = [found.clientHost, ownHost].filter(name => name !== undefined).filter(name => !isWildcardAddress(name))
   // Collect the member's possible addresses, and prefer one that the host has itself. Behind NAT, the address that the
   // other members use is not one of the host's own.
-  const candidates = [
-    ...(await Promise.all(names.map(name => resolveOnHost(host, name)))),
+  const possibleAddresses = [
+    ...(await Promise.all(names.map(hostName => resolveOnHost(host, hostName)))),
     host.name,
     ...addresses,
-  ].filter(name => isIPv4(name))
-  const address = candidates.find(candidate => addresses.includes(candidate)) ?? candidates[0]
+  ].filter(hostOrAddress => isIPv4(hostOrAddress))
+  const address = possibleAddresses.find(candidate => addresses.includes(candidate)) ?? possibleAddresses[0]
   if (address === undefined)
     throw initRefusal(
       `${host.name} has no IPv4 address. Members may talk to each other over IPv6, but dcosctl knows each by an IPv4 address.`,
@@ -180,27 +180,27 @@ function chooseClientPort(
 
 function noServerError(
   { name }: Host,
-  inspections: readonly PromiseSettledResult<ZookeeperSetup>[],
+  setupResults: readonly PromiseSettledResult<ZookeeperSetup>[],
   matchCount: number,
 ): unknown {
-  const failure: unknown = inspections.find(outcome => outcome.status === 'rejected')?.reason
-  if (matchCount === 0 && failure)
-    return failure instanceof UnreadableZookeeperSettingsError
-      ? initRefusal(`ZooKeeper runs on ${name}, but ${failure.message}.`)
-      : failure
-  if (inspections.length === 0)
+  const setupError: unknown = setupResults.find(setupResult => setupResult.status === 'rejected')?.reason
+  if (matchCount === 0 && setupError)
+    return setupError instanceof UnreadableZookeeperSettingsError
+      ? initRefusal(`ZooKeeper runs on ${name}, but ${setupError.message}.`)
+      : setupError
+  if (setupResults.length === 0)
     return initRefusal(
       `No ZooKeeper server runs on ${name}.`,
       'start it: init learns its settings from the process',
       "dcosctl can't work with servers in containers or inside other programs yet",
     )
-  const servers = inspections.flatMap(outcome =>
+  const serverTexts = setupResults.flatMap(outcome =>
     outcome.status === 'fulfilled'
       ? [`port ${outcome.value.clientPort ?? outcome.value.secureClientPort} (myid ${outcome.value.myid ?? 'none'})`]
       : [],
   )
   return initRefusal(
-    `${matchCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${servers.join(' and ')} there.`,
+    `${matchCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${serverTexts.join(' and ')} there.`,
     suggest`${matchCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
   )
 }
@@ -237,18 +237,18 @@ function toMember(
   jump: string | undefined,
 ): EnsembleMember {
   const { myid, address, host, process, config, dataDir, dataLogDir, clientPort, clientHost = '' } = server
-  const lines = allServers.flatMap(({ servers }) => servers.filter(({ id }) => id === myid))
-  const knownAs = [...new Set(lines.map(line => line.host))].filter(
-    name => name !== address && !isWildcardAddress(name) && !isLoopbackHost(name),
+  const ownServerLines = allServers.flatMap(({ servers }) => servers.filter(({ id }) => id === myid))
+  const knownAs = [...new Set(ownServerLines.map(serverLine => serverLine.host))].filter(
+    hostName => hostName !== address && !isWildcardAddress(hostName) && !isLoopbackHost(hostName),
   )
-  const member = ensembleMemberSchema.safeParse({
+  const parsedMember = ensembleMemberSchema.safeParse({
     name: assignNodeNames(allServers, []).get(address),
     address,
     ...(host.name !== address && { host: host.name }),
     jump,
     id: myid,
     ...(knownAs.length > 0 && { knownAs }),
-    ...(lines.some(({ isObserver }) => isObserver) && { observer: true }),
+    ...(ownServerLines.some(({ isObserver }) => isObserver) && { observer: true }),
     unit: process.unit,
     runAs: process.user,
     config,
@@ -257,16 +257,16 @@ function toMember(
     clientPort,
     ...(isLoopbackHost(clientHost) && { loopback: true }),
   })
-  if (member.success) return member.data
-  const values: Readonly<Record<string, unknown>> = { config, dataDir, dataLogDir }
-  const problems = member.error.issues.map(({ path, message }) => {
-    const value = values[path.join('.')]
-    return `its ${path.join('.')} ${value === undefined ? '' : `${JSON.stringify(value)} `}${message}`
+  if (parsedMember.success) return parsedMember.data
+  const pathSettings: Readonly<Record<string, unknown>> = { config, dataDir, dataLogDir }
+  const problems = parsedMember.error.issues.map(({ path, message }) => {
+    const settingValue = pathSettings[path.join('.')]
+    return `its ${path.join('.')} ${settingValue === undefined ? '' : `${JSON.stringify(settingValue)} `}${message}`
   })
   const hasComment = `${dataDir}${dataLogDir}`.includes('#')
   throw initRefusal(
     `dcosctl can't work with ZooKeeper on ${host.name}: ${problems.join('; ')}.${hasComment ? ` In ${config}, a comment behind a value is part of that value, so the folder really has this name.` : ''}`,
-    ...(member.error.issues.some(({ path }) => Object.hasOwn(values, path.join('.')))
+    ...(parsedMember.error.issues.some(({ path }) => Object.hasOwn(pathSettings, path.join('.')))
       ? [`one member at a time: stop it, rename the folder, and write the new name into ${config}, alone on its line`]
       : []),
   )

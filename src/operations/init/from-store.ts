@@ -62,13 +62,13 @@ export async function recoverClusterFileFromStore(
 /**
  * Writes the cluster file from a backup, with its members replaced by those of a new ensemble, which takes over the old
  * one's id, name, stores and keys.
- * @param servers `members` and `ssh`, or `connect`
+ * @param serverSettings `members` and `ssh`, or `connect`
  * @throws the same errors as `recoverClusterFileFromStore`
  */
 export async function writeClusterFileForReplacementEnsemble(
   options: InitFromStoreOptions,
   path: string,
-  servers: Readonly<Record<string, unknown>>,
+  serverSettings: Readonly<Record<string, unknown>>,
   security: ZookeeperSecuritySettings = {},
 ): Promise<Pick<RecoveredClusterFileAndHosts, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
   const { text, backup, file, notes } = await loadControlFiles(options, path)
@@ -77,19 +77,19 @@ export async function writeClusterFileForReplacementEnsemble(
       'USAGE',
       `${file.cluster.name} is a DC/OS cluster: an ensemble can't take over its backups.`,
     )
-  const document = parseDocument(text)
-  for (const key of ['members', 'ssh', 'connect'])
-    if (key in servers) document.set(key, document.createNode(servers[key]))
-    else document.delete(key)
+  const yamlDocument = parseDocument(text)
+  for (const settingKey of ['members', 'ssh', 'connect'])
+    if (settingKey in serverSettings) yamlDocument.set(settingKey, yamlDocument.createNode(serverSettings[settingKey]))
+    else yamlDocument.delete(settingKey)
   // The members' ports were chosen by the flags, so the old TLS settings can't stay. Logins stay unless they are named.
-  if (file.zookeeper.tls) document.deleteIn(['zookeeper', 'tls'])
-  for (const [key, value] of Object.entries(security))
-    if (value) document.setIn(['zookeeper', key], document.createNode(value))
-  await writeNewPrivateFile(path, document.toString({ lineWidth: 0 }))
+  if (file.zookeeper.tls) yamlDocument.deleteIn(['zookeeper', 'tls'])
+  for (const [securityKey, securityValue] of Object.entries(security))
+    if (securityValue) yamlDocument.setIn(['zookeeper', securityKey], yamlDocument.createNode(securityValue))
+  await writeNewPrivateFile(path, yamlDocument.toString({ lineWidth: 0 }))
   return { backup, file, notes }
 }
 
-async function loadControlFiles(options: InitFromStoreOptions, path: string) {
+async function loadControlFiles(options: InitFromStoreOptions, clusterFilePath: string) {
   if (!/^SHA256:[A-Za-z0-9+/]{43}$/.test(options.signer))
     throw nothingWrittenError(
       'USAGE',
@@ -99,21 +99,21 @@ async function loadControlFiles(options: InitFromStoreOptions, path: string) {
   const store = await openSourceStore(options)
   const cluster = await findClusterName(store, options.name)
   const { manifest, key, clusterFile, hosts, skipped } = await readBackedUpClusterFileAndHosts(store, cluster, options)
-  const knownHosts = `${path}.known_hosts`
+  const knownHosts = `${clusterFilePath}.known_hosts`
   const text = withNewAccess(clusterFile, hosts === undefined ? undefined : knownHosts, `${manifest.host} ${key}`)
-  const parsed = parseClusterFile(text)
-  if ('findings' in parsed) {
-    const [finding] = parsed.findings
+  const parseResult = parseClusterFile(text)
+  if ('findings' in parseResult) {
+    const [firstFinding] = parseResult.findings
     throw nothingWrittenError(
       'CHECK_FAILED',
-      `The cluster file in ${manifest.backup} can't be used by this version: line ${finding?.line}: ${finding?.path} ${finding?.says}.`,
+      `The cluster file in ${manifest.backup} can't be used by this version: line ${firstFinding?.line}: ${firstFinding?.path} ${firstFinding?.says}.`,
     )
   }
   const hookNotes = parseDocument(clusterFile).has('hooks')
     ? ['Its hooks are left out, since a backup never brings commands for this host. Add them again.']
     : []
-  const notes = [...skipped, ...hookNotes, ...(await warnIfOtherMainStore(parsed.file, store))]
-  return { text, hosts, knownHosts, backup: manifest.backup, file: parsed.file, notes }
+  const notes = [...skipped, ...hookNotes, ...(await warnIfOtherMainStore(parseResult.file, store))]
+  return { text, hosts, knownHosts, backup: manifest.backup, file: parseResult.file, notes }
 }
 
 async function warnIfOtherMainStore(file: ClusterFile, usedStore: Store): Promise<readonly string[]> {
@@ -135,18 +135,18 @@ async function openSourceStore({ from, endpoint, region = 'us-east-1' }: InitFro
 }
 
 async function findClusterName(store: Store, named: string | undefined): Promise<string> {
-  const names = new Set<string>()
+  const clusterNames = new Set<string>()
   for await (const { key } of store.list(named === undefined ? '' : `${named}/`)) {
-    const [cluster = '', backup = '', object] = key.split('/')
-    if (isBackupId(backup) && object === manifestFileName) names.add(cluster)
+    const [cluster = '', backupId = '', objectName] = key.split('/')
+    if (isBackupId(backupId) && objectName === manifestFileName) clusterNames.add(cluster)
   }
-  const [firstName, ...otherNames] = names
+  const [firstName, ...otherNames] = clusterNames
   if (firstName === undefined)
     throw nothingWrittenError('CHECK_FAILED', `There is no backup${named ? ` of ${named}` : ''} in ${store.where}.`)
   if (otherNames.length === 0) return firstName
   throw nothingWrittenError(
     'USAGE',
-    `${store.where} has backups of ${[...names].join(', ')}.`,
+    `${store.where} has backups of ${[...clusterNames].join(', ')}.`,
     suggest`choose one:  --name CLUSTER`,
   )
 }
@@ -155,16 +155,16 @@ async function findClusterName(store: Store, named: string | undefined): Promise
  * Updates the cluster file's text, keeping comments. Adds the lost host's key to `signers`, because this account has a
  * different key.
  */
-function withNewAccess(text: string, knownHosts: string | undefined, signer: string): string {
-  const document = parseDocument(text)
+function withNewAccess(clusterFileText: string, knownHostsPath: string | undefined, signer: string): string {
+  const document = parseDocument(clusterFileText)
   if (!isMap(document.contents))
     throw nothingWrittenError('CHECK_FAILED', 'The cluster file in the backup is not valid.')
-  if (knownHosts !== undefined) document.setIn(['ssh', 'knownHosts'], document.createNode([knownHosts]))
+  if (knownHostsPath !== undefined) document.setIn(['ssh', 'knownHosts'], document.createNode([knownHostsPath]))
   document.delete('hooks')
   const oldSigners: unknown = document.toJS().signers ?? []
-  const lines = Array.isArray(oldSigners) ? oldSigners.map(String) : []
+  const signerLines = Array.isArray(oldSigners) ? oldSigners.map(String) : []
   const { publicKey } = parseSigner(signer)
-  if (!lines.some(line => parseSigner(line).publicKey.equals(publicKey)))
-    document.setIn(['signers'], document.createNode([...lines, signer]))
+  if (!signerLines.some(signerLine => parseSigner(signerLine).publicKey.equals(publicKey)))
+    document.setIn(['signers'], document.createNode([...signerLines, signer]))
   return document.toString({ lineWidth: 0 })
 }

@@ -71,16 +71,16 @@ const nextStepSuggestion = suggest`Next, check the cluster:  dcosctl check`
 
 /**
  * Runs `dcosctl init`.
- * @param root the folder where dcosctl is installed
+ * @param installFolder the folder where dcosctl is installed
  */
 export async function initClusterFile(
   flags: InitFlags,
-  root: string,
-  log: (text: string) => void,
+  installFolder: string,
+  log: (message: string) => void,
 ): Promise<InitResult> {
   const path = resolve(flags.config ?? process.env.DCOSCTL_CONFIG ?? 'dcosctl.yaml')
   try {
-    return await createClusterFile(path, flags, root, log)
+    return await createClusterFile(path, flags, installFolder, log)
   } catch (error) {
     throw existsSync(path) ? error : adaptSuggestionsToInit(error, flags.master)
   }
@@ -89,8 +89,8 @@ export async function initClusterFile(
 async function createClusterFile(
   path: string,
   flags: InitFlags,
-  root: string,
-  log: (text: string) => void,
+  installFolder: string,
+  log: (message: string) => void,
 ): Promise<InitResult> {
   const { zookeeper, connect, master = zookeeper ?? connect, name } = flags
   assertNoClusterFile(path)
@@ -101,29 +101,29 @@ async function createClusterFile(
       '--from takes the store and the encryption from the backup.',
       'leave out --store, --new-age-key, --encrypt-to and --no-encryption',
     )
-  const recovery = await parseRecoveryFlags(flags)
+  const recoveryOptions = await parseRecoveryFlags(flags)
   const security = await parseZookeeperSecurityFlags(flags)
-  if (master === undefined && recovery && security)
+  if (master === undefined && recoveryOptions && security)
     throw usageError('--from takes the settings for TLS and logins from the backup.', 'leave out their flags')
-  if (master === undefined) return onNewControlHost(recovery, flags, path)
+  if (master === undefined) return onNewControlHost(recoveryOptions, flags, path)
   const backups = await planBackupSetup(flags, path)
-  const setup =
+  const clusterSetup =
     connect === undefined
       ? await discoverOverSsh(master, flags, path, security?.tls !== undefined, log)
-      : setUpConnection(path, await queryServersOfConnectionString(connect, security, recovery !== undefined))
-  if (recovery) {
-    if (setup.serverSettings) return takeOver(recovery, path, setup, security)
+      : setUpConnection(path, await queryServersOfConnectionString(connect, security, recoveryOptions !== undefined))
+  if (recoveryOptions) {
+    if (clusterSetup.serverSettings) return takeOver(recoveryOptions, path, clusterSetup, security)
     throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
   }
-  const { text, json } = setup
-  const parts = setup.formatFile(name)
-  const schema = resolve(root, 'runbooks/cluster-file.schema.json')
-  const write = () => writeClusterFile(path, parts, { schema, backups, zookeeper: security })
+  const { text, json } = clusterSetup
+  const fileParts = clusterSetup.formatFile(name)
+  const schema = resolve(installFolder, 'runbooks/cluster-file.schema.json')
+  const saveClusterFile = () => writeClusterFile(path, fileParts, { schema, backups, zookeeper: security })
   if (!backups) {
-    await write()
+    await saveClusterFile()
     return { text: [text, nextStepSuggestion, backupSetupSuggestion].join('\n'), json }
   }
-  await applyBackupSetup(backups, write)
+  await applyBackupSetup(backups, saveClusterFile)
   const report = await reportBackupSetup(backups)
   const config = path !== resolve('dcosctl.yaml') && path
   return {
@@ -134,18 +134,18 @@ async function createClusterFile(
 }
 
 async function discoverOverSsh(
-  master: string,
+  loginTarget: string,
   flags: InitFlags,
-  path: string,
+  clusterFilePath: string,
   usesTls: boolean,
-  log: (text: string) => void,
+  log: (message: string) => void,
 ) {
   const expectedKind = flags.zookeeper === undefined ? 'dcos' : 'zookeeper'
   const discovery = await discoverClusterFromHost(
-    { ...parseLoginTarget(master, flags), expectedKind, usesTls, newKnownHosts: `${path}.known_hosts` },
+    { ...parseLoginTarget(loginTarget, flags), expectedKind, usesTls, newKnownHosts: `${clusterFilePath}.known_hosts` },
     log,
   )
-  return 'members' in discovery ? setUpEnsemble(path, discovery) : setUpDcos(path, discovery)
+  return 'members' in discovery ? setUpEnsemble(clusterFilePath, discovery) : setUpDcos(clusterFilePath, discovery)
 }
 
 function setUpConnection(path: string, { connect, servers, notes }: ConnectedEnsemble) {
@@ -158,7 +158,7 @@ function setUpConnection(path: string, { connect, servers, notes }: ConnectedEns
   return {
     text,
     json: { path, kind: 'zookeeper' as const, clusterId, connect, servers },
-    formatFile: (name?: string) => formatConnectionStringClusterFile(connect, clusterId, name),
+    formatFile: (clusterName?: string) => formatConnectionStringClusterFile(connect, clusterId, clusterName),
     serverSettings: { connect },
   }
 }
@@ -169,18 +169,18 @@ function setUpEnsemble(path: string, ensemble: DiscoveredEnsemble) {
   return {
     text: `Created ${path}: ZooKeeper with ${formatCount(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
     json: { path, kind: 'zookeeper' as const, clusterId, members },
-    formatFile: (name?: string) => formatEnsembleClusterFile(ensemble, clusterId, name),
+    formatFile: (clusterName?: string) => formatEnsembleClusterFile(ensemble, clusterId, clusterName),
     serverSettings: { members, ssh: toClusterFileSshSection(access) },
   }
 }
 
 function setUpDcos(path: string, cluster: DiscoveredCluster) {
   const { masters, agents, clusterId } = cluster
-  const names = masters.map(node => node.name).join(', ')
+  const masterNamesText = masters.map(master => master.name).join(', ')
   return {
-    text: `Created ${path}: ${formatCount(masters.length, 'master')} (${names}), ${formatCount(agents.length, 'agent')}.`,
+    text: `Created ${path}: ${formatCount(masters.length, 'master')} (${masterNamesText}), ${formatCount(agents.length, 'agent')}.`,
     json: { path, clusterId, masters, agents },
-    formatFile: (name?: string) => formatDcosClusterFile(cluster, name),
+    formatFile: (clusterName?: string) => formatDcosClusterFile(cluster, clusterName),
     serverSettings: undefined,
   }
 }
@@ -202,10 +202,10 @@ async function parseRecoveryFlags(flags: InitFlags): Promise<InitFromStoreOption
     if ((signer ?? bucketFlag ?? identity) !== undefined) throw missingSourceError()
     return undefined
   }
-  const store = { from, endpoint, region, identity, name }
-  if (signer !== undefined) return { ...store, signer }
-  const ownKey = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
-  if (ownKey.kind === 'usable') return { ...store, signer: sshKeyFingerprint(ownKey.key.publicKey) }
+  const sourceOptions = { from, endpoint, region, identity, name }
+  if (signer !== undefined) return { ...sourceOptions, signer }
+  const signingKey = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
+  if (signingKey.kind === 'usable') return { ...sourceOptions, signer: sshKeyFingerprint(signingKey.key.publicKey) }
   throw usageError(
     '--from needs to know who signed the backups.',
     suggest`add the fingerprint that init or the first backup printed:  --signer SHA256:…`,
@@ -249,11 +249,11 @@ async function takeOver(
  */
 function parseLoginTarget(master: string, { zookeeper, user, jump, identity, 'known-hosts': knownHosts }: InitFlags) {
   const atSignIndex = master.lastIndexOf('@')
-  const [, host = master.slice(atSignIndex + 1), port] =
+  const [, host = master.slice(atSignIndex + 1), clientPortText] =
     (zookeeper && /^([^:,/]+)(?::(\d+))?([,/]|$)/.exec(master.slice(atSignIndex + 1))) || []
   return {
     master: host,
-    clientPort: port === undefined ? undefined : Number(port),
+    clientPort: clientPortText === undefined ? undefined : Number(clientPortText),
     user: user ?? (atSignIndex > 0 ? master.slice(0, atSignIndex) : undefined),
     jump,
     identities: identity ? [resolve(identity)] : [],
@@ -262,24 +262,24 @@ function parseLoginTarget(master: string, { zookeeper, user, jump, identity, 'kn
 }
 
 function needsClusterFile(suggestion: Suggestion): boolean {
-  const [program, command] = getSuggestedArgs(suggestion)
-  return program === 'dcosctl' && command !== 'init'
+  const [program, subcommand] = getSuggestedArgs(suggestion)
+  return program === 'dcosctl' && subcommand !== 'init'
 }
 
 /**
  * Fits the suggestions of an error to `init`, which shares its code with commands that have a cluster file.
- * @param master the host of `--master`, which is worth a look if no other suggestion is left
+ * @param masterHost the host of `--master`, which is worth a look if no other suggestion is left
  */
-function adaptSuggestionsToInit(cause: unknown, master: string | undefined): unknown {
+function adaptSuggestionsToInit(cause: unknown, masterHost: string | undefined): unknown {
   const error = toUserFacingError(cause)
   const { code, what, state, next } = describeFailure(error)
   if (!next.some(needsClusterFile)) return cause
   const usable = next.filter(suggestion => !needsClusterFile(suggestion))
   const fallback =
-    master === undefined
+    masterHost === undefined
       ? suggest`to see each step, run the same command with:  --verbose`
-      : suggest`see which services of DC/OS run there:  ssh ${master} systemctl list-units --all 'dcos-*'`
-  const details = { what, ...(state && { state }), next: usable.length > 0 ? usable : [fallback], cause: error }
+      : suggest`see which services of DC/OS run there:  ssh ${masterHost} systemctl list-units --all 'dcos-*'`
+  const errorDetails = { what, ...(state && { state }), next: usable.length > 0 ? usable : [fallback], cause: error }
   // An internal error is printed with its stack.
-  return Object.assign(new DcosctlError(code, details), { stack: error.stack })
+  return Object.assign(new DcosctlError(code, errorDetails), { stack: error.stack })
 }

@@ -24,7 +24,7 @@ export class DiscoverySshHostPool implements HostPool {
   /** The node that discovery starts from. Its name is the host that the operator typed. */
   firstNode: NodeSshAddress
   readonly #newKnownHosts: string
-  readonly #log: (text: string) => void
+  readonly #log: (message: string) => void
   readonly #byName = new Map<string, HostPool>()
   readonly #pools: HostPool[] = []
   #knowsWayToOthers = false
@@ -33,21 +33,21 @@ export class DiscoverySshHostPool implements HostPool {
    * Creates the pool without logging in yet.
    * @param newKnownHosts the known_hosts file that confirmed keys are saved to
    */
-  constructor(master: string, access: DiscoveredSshSettings, newKnownHosts: string, log: (text: string) => void) {
+  constructor(firstHost: string, access: DiscoveredSshSettings, newKnownHosts: string, log: (message: string) => void) {
     this.access = access
-    this.firstNode = { name: master, host: master, address: master }
+    this.firstNode = { name: firstHost, host: firstHost, address: firstHost }
     this.#newKnownHosts = newKnownHosts
     this.#log = log
   }
 
-  host(name: string): Promise<Host> {
-    const hosts = this.#byName.get(name)
-    if (!hosts) throw new Error(`nobody has logged in to ${name}`)
-    return hosts.host(name)
+  host(nodeName: string): Promise<Host> {
+    const pool = this.#byName.get(nodeName)
+    if (!pool) throw new Error(`nobody has logged in to ${nodeName}`)
+    return pool.host(nodeName)
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#pools.map(hosts => hosts.close()))
+    await Promise.all(this.#pools.map(pool => pool.close()))
   }
 
   /**
@@ -67,13 +67,13 @@ export class DiscoverySshHostPool implements HostPool {
     if (firstAddress === undefined || this.#knowsWayToOthers) return this.#login(nodes)
     this.#knowsWayToOthers = true
     await this.#borrowSettings(firstAddress)
-    const failures = await this.#login(nodes)
-    const arePrivate =
+    const directFailures = await this.#login(nodes)
+    const needsJumpHost =
       this.firstNode.host !== this.firstNode.address &&
       this.access.jump === undefined &&
       // A node that is known by IPv6 may well answer directly at its IPv4 address.
-      addresses.every(address => failures.get(address) instanceof NodeUnreachableError && !isIPv6(address))
-    return (arePrivate && (await this.#throughFirst(nodes))) || failures
+      addresses.every(address => directFailures.get(address) instanceof NodeUnreachableError && !isIPv6(address))
+    return (needsJumpHost && (await this.#throughFirst(nodes))) || directFailures
   }
 
   get #settings(): SshSettings {
@@ -120,28 +120,28 @@ export class DiscoverySshHostPool implements HostPool {
    * @throws DcosctlError REFUSED
    */
   async #login(nodes: readonly NodeSshAddress[]): Promise<Failures> {
-    const hosts = createHostPool({
+    const pool = createHostPool({
       nodes,
       ssh: this.#settings,
       pulse: defaultLoginTimeoutAndKeepalive,
       afterLogin: async () => {},
     })
-    this.#pools.push(hosts)
-    const failures = new Map<string, unknown>()
+    this.#pools.push(pool)
+    const errorByNode = new Map<string, unknown>()
     await mapParallel(nodes, maxParallelNodes, async ({ name }) => {
-      this.#byName.set(name, hosts)
-      await hosts.host(name).catch((error: unknown) => failures.set(name, error))
+      this.#byName.set(name, pool)
+      await pool.host(name).catch((error: unknown) => errorByNode.set(name, error))
     })
-    const offeredKeys = [...failures.values()].flatMap(error =>
+    const offeredKeys = [...errorByNode.values()].flatMap(error =>
       error instanceof HostKeyUnknownError ? [error.offered] : [],
     )
-    if (offeredKeys.length === 0) return failures
+    if (offeredKeys.length === 0) return errorByNode
     const byLine = new Map(offeredKeys.map(offer => [formatKnownHostsLine(offer.host, offer.port, offer.key), offer]))
     await confirmHostKeys([...byLine.values()], this.#log)
     await appendFile(this.#newKnownHosts, [...byLine.keys()].join(''), { mode: 0o600 })
     this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHosts])] }
-    const again = await this.#login(nodes.filter(({ name }) => failures.get(name) instanceof HostKeyUnknownError))
-    return new Map([...[...failures].filter(([, error]) => !(error instanceof HostKeyUnknownError)), ...again])
+    const again = await this.#login(nodes.filter(({ name }) => errorByNode.get(name) instanceof HostKeyUnknownError))
+    return new Map([...[...errorByNode].filter(([, error]) => !(error instanceof HostKeyUnknownError)), ...again])
   }
 }
 
@@ -153,7 +153,7 @@ export function throwFirstLoginFailure(failures: Failures): void {
  * Asks whether to trust new host keys, as ssh does. Typing a fingerprint confirms that key; `yes` confirms all.
  * @throws DcosctlError REFUSED
  */
-async function confirmHostKeys(keys: readonly OfferedHostKey[], log: (text: string) => void): Promise<void> {
+async function confirmHostKeys(keys: readonly OfferedHostKey[], log: (message: string) => void): Promise<void> {
   const state = 'No cluster file was written.'
   log('These hosts are not in your known_hosts files yet:')
   for (const { host, port, key } of keys.toSorted((a, b) => compareNamesNaturally(a.host, b.host)))

@@ -49,9 +49,9 @@ export const pathOrLinkExists = (path: string): Promise<boolean> =>
  * True if `path` is `folder` or inside it, by name, through symlinks or through a bind mount. Both must be absolute.
  */
 export async function isPathInsideFolder(folder: string, path: string): Promise<boolean> {
-  const realFolder = await realpath(dirname(path)).catch(() => undefined)
-  const places = [...listAncestors(path), ...(realFolder === undefined ? [] : listAncestors(realFolder))]
-  return (await Promise.all(places.map(getFileIdentity))).includes(await getFileIdentity(folder))
+  const realParent = await realpath(dirname(path)).catch(() => undefined)
+  const ancestorPaths = [...listAncestors(path), ...(realParent === undefined ? [] : listAncestors(realParent))]
+  return (await Promise.all(ancestorPaths.map(getFileIdentity))).includes(await getFileIdentity(folder))
 }
 
 const listAncestors = (path: string): readonly string[] =>

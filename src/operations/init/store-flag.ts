@@ -40,9 +40,9 @@ export function parseStoreFlag(text: string, flags: BucketFlags): StoreSetting {
   return { directory: resolve(text) }
 }
 
-function parseBucket(text: string, { endpoint, region }: BucketFlags): Bucket {
-  const [bucket = '', ...path] = text.split('/')
-  const prefix = path.join('/').replace(/\/$/, '')
+function parseBucket(bucketAndPrefix: string, { endpoint, region }: BucketFlags): Bucket {
+  const [bucket = '', ...prefixSegments] = bucketAndPrefix.split('/')
+  const prefix = prefixSegments.join('/').replace(/\/$/, '')
   if (!/^[A-Za-z0-9][\w.-]{2,254}$/.test(bucket))
     throw usageError(
       '--store names no bucket: a name has 3 or more letters, digits, dots and dashes.',
@@ -79,16 +79,16 @@ export async function assertStoreUsable(store: StoreSetting): Promise<void> {
   await ((await pathOrLinkExists(directory)) ? assertWritableFolder(directory) : assertPathCreatable(directory))
 }
 
-async function checkBucket(bucket: Bucket): Promise<void> {
+async function checkBucket(bucketSettings: Bucket): Promise<void> {
   try {
-    const store = await openStore({ store: { s3: { prefix: '', region: 'us-east-1', ...bucket } } })
+    const store = await openStore({ store: { s3: { prefix: '', region: 'us-east-1', ...bucketSettings } } })
     for await (const _ of store.list('')) break
   } catch (error) {
     if (!(error instanceof StoreError)) throw error
     const suggestion = 'check that the bucket exists, and correct --store, --region or --endpoint'
     // Pass on the store's suggested fix only for these two errors. The other fixes refer to the cluster file, which
     // doesn't exist yet.
-    const hasSuggestion = error.trouble === 'denied' || error.trouble === 'unreachable'
-    throw refusedError(`${errorMessage(error)}.`, ...(hasSuggestion && error.remedy ? [error.remedy] : []), suggestion)
+    const isRemedyUsable = error.trouble === 'denied' || error.trouble === 'unreachable'
+    throw refusedError(`${errorMessage(error)}.`, ...(isRemedyUsable && error.remedy ? [error.remedy] : []), suggestion)
   }
 }

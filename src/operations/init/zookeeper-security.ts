@@ -50,32 +50,32 @@ export async function parseZookeeperSecurityFlags(
 ): Promise<ZookeeperSecuritySettings | undefined> {
   for (const [flag, needs] of requiredFlags)
     if (flags[flag] !== undefined && flags[needs] === undefined) throw usageError(`--${flag} needs --${needs}.`)
-  const path = (flag: TextFlag) => {
-    const value = flags[flag]
-    if (value === undefined) return undefined
-    assertNoLeadingTilde(`--${flag}`, value)
-    return resolve(value)
+  const resolveFlagPath = (flag: TextFlag) => {
+    const rawPath = flags[flag]
+    if (rawPath === undefined) return undefined
+    assertNoLeadingTilde(`--${flag}`, rawPath)
+    return resolve(rawPath)
   }
-  const secret = (flag: TextFlag) => (flags[flag] === undefined ? undefined : { file: path(flag) })
-  const tls = {
-    ca: path('tls-ca'),
-    caPassword: secret('tls-ca-password-file'),
-    cert: path('tls-cert'),
-    key: path('tls-key'),
-    keyPassword: secret('tls-key-password-file'),
+  const toSecretSource = (flag: TextFlag) => (flags[flag] === undefined ? undefined : { file: resolveFlagPath(flag) })
+  const tlsSettings = {
+    ca: resolveFlagPath('tls-ca'),
+    caPassword: toSecretSource('tls-ca-password-file'),
+    cert: resolveFlagPath('tls-cert'),
+    key: resolveFlagPath('tls-key'),
+    keyPassword: toSecretSource('tls-key-password-file'),
     serverName: flags['tls-server-name'],
   }
-  const parsed = clusterFileSchema.shape.zookeeper.safeParse({
-    auth: secret('digest-file'),
-    tls: flags.tls || Object.values(tls).some(value => value !== undefined) ? tls : undefined,
+  const schemaResult = clusterFileSchema.shape.zookeeper.safeParse({
+    auth: toSecretSource('digest-file'),
+    tls: flags.tls || Object.values(tlsSettings).some(tlsValue => tlsValue !== undefined) ? tlsSettings : undefined,
     sasl:
       flags['sasl-user'] === undefined
         ? undefined
-        : { user: flags['sasl-user'], password: secret('sasl-password-file') },
+        : { user: flags['sasl-user'], password: toSecretSource('sasl-password-file') },
   })
-  if (!parsed.success)
-    throw usageError(parsed.error.issues.map(issue => `zookeeper.${issue.path.join('.')} ${issue.message}.`))
-  const { sessionTimeout: _, ...settings } = parsed.data
+  if (!schemaResult.success)
+    throw usageError(schemaResult.error.issues.map(issue => `zookeeper.${issue.path.join('.')} ${issue.message}.`))
+  const { sessionTimeout: _, ...settings } = schemaResult.data
   for (const [key, source] of listZookeeperSecretSources(settings)) await readSecret(key, source, process.env)
   if (settings.tls) await loadZookeeperTlsContext(settings.tls, process.env)
   return settings.auth || settings.tls || settings.sasl ? settings : undefined

@@ -30,32 +30,32 @@ export const survivesRebootCheck: GateCheck<'survives-reboot'> = (check, ctx, _s
 }
 
 export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check, ctx, _signal, _isRetry, run) => {
-  const { Docker: docker } = (await fetchBootFacts(ctx, check.node)).versions
+  const { Docker: dockerVersion } = (await fetchBootFacts(ctx, check.node)).versions
   const wanted = 'the same Docker, or a supported one'
-  const saw = `Docker ${docker ?? 'is not installed'}`
+  const saw = `Docker ${dockerVersion ?? 'is not installed'}`
   const isAccepted = run?.listOverridden?.().some(({ affected }) => affected?.includes(saw))
-  const problem = docker === undefined ? 'Docker is gone' : findUnsupportedDocker(docker, check.version)
-  if (docker === check.before.Docker || isAccepted || problem === undefined) return { well: true, saw, wanted }
+  const problem = dockerVersion === undefined ? 'Docker is gone' : findUnsupportedDocker(dockerVersion, check.version)
+  if (dockerVersion === check.before.Docker || isAccepted || problem === undefined) return { well: true, saw, wanted }
   const remedy = suggest`install the old Docker again and pin it on all nodes; or accept this one for all:  ${gateOverrideCommandTemplate}`
   return { well: false, saw: problem, wanted, remedy, affected: [saw] }
 }
 
 export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before }, ctx) => {
   const { versions, needsReboot } = await fetchBootFacts(ctx, node)
-  const changes = listVersionChanges(before, versions).join(', ') || 'the same kernel, Docker and Java'
-  return { well: true, saw: `${changes}${needsReboot ? '; it still asks for a reboot' : ''}`, wanted: 'an answer' }
+  const changesText = listVersionChanges(before, versions).join(', ') || 'the same kernel, Docker and Java'
+  return { well: true, saw: `${changesText}${needsReboot ? '; it still asks for a reboot' : ''}`, wanted: 'an answer' }
 }
 
 export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx, signal) => {
   const wanted = 'every app keeps its capacity'
   const [workloads, { agents }] = await Promise.all([fetchWorkloads(ctx), fetchAgents(ctx)])
-  const successor = agents.find(
+  const reregisteredAgent = agents.find(
     agent => agent.standing === 'active' && agent.id !== check.id && getAgentName(ctx, agent) === check.node,
   )
-  if (successor)
+  if (reregisteredAgent)
     return {
       well: false,
-      saw: `${check.node} has the new id ${successor.id}, whose tasks the plan does not know`,
+      saw: `${check.node} has the new id ${reregisteredAgent.id}, whose tasks the plan does not know`,
       wanted,
     }
   const obstacles = listObstacles(workloads, check.id, [], check)
@@ -101,15 +101,15 @@ export async function createConflictFinder(
   const laneByNode = new Map(lanes.map(lane => [lane.node, lane]))
   return node => {
     const lane = laneByNode.get(node)
-    const check = lane && findTaskCheck(lane)
-    const otherLanes = busyLanes.filter(other => other !== lane)
-    if (!check || otherLanes.length === 0) return undefined
-    const busyIds = otherLanes.flatMap(other => findTaskCheck(other)?.id ?? [])
+    const taskCheck = lane && findTaskCheck(lane)
+    const otherLanes = busyLanes.filter(busyLane => busyLane !== lane)
+    if (!taskCheck || otherLanes.length === 0) return undefined
+    const busyAgentIds = otherLanes.flatMap(otherLane => findTaskCheck(otherLane)?.id ?? [])
     // Mesos no longer lists the tasks of a drained agent, and their scheduler may not have noticed yet.
     const busyServices = new Set(otherLanes.flatMap(listServices))
-    const service = listServices(lane).find(app => busyServices.has(app))
-    return service
-      ? `${service} has to recover first`
-      : listObstacles(workloads, check.id, busyIds, check)[0]?.description
+    const sharedService = listServices(lane).find(serviceId => busyServices.has(serviceId))
+    return sharedService
+      ? `${sharedService} has to recover first`
+      : listObstacles(workloads, taskCheck.id, busyAgentIds, taskCheck)[0]?.description
   }
 }

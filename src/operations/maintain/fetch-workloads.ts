@@ -39,13 +39,13 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
     discoverAgents(ctx),
   ])
   // For minutes, Mesos and Marathon still count the tasks of an agent that has disconnected.
-  const absentIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? id : [])))
+  const inactiveAgentIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? id : [])))
   const podDefinitions = new Map((pods.length > 0 ? await fetchLiveApps(ctx) : []).map(pod => [pod.id, pod.definition]))
   const statuses = new Map<
     string,
     { readonly instances: number; readonly healthy: number; readonly definition: unknown }
   >()
-  const schedulers = new Map<string | undefined, string>()
+  const schedulerByFramework = new Map<string | undefined, string>()
   for (const app of apps) {
     const { id, instances, labels } = app
     statuses.set(id, {
@@ -54,28 +54,28 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
       definition: app,
     })
     if (labels.DCOS_COMMONS_API_VERSION === 'v1')
-      schedulers.set(labels.DCOS_PACKAGE_FRAMEWORK_NAME ?? labels.DCOS_SERVICE_NAME, id)
+      schedulerByFramework.set(labels.DCOS_PACKAGE_FRAMEWORK_NAME ?? labels.DCOS_SERVICE_NAME, id)
   }
   for (const { id, instances, runningCount, unhealthy } of pods)
     statuses.set(id, { instances, healthy: runningCount - unhealthy, definition: podDefinitions.get(id) })
 
   return [...groupRunningTasks(tasks, info.frameworkId)].map(([name, group]): Workload => {
-    const status = group.every(({ framework }) => framework.id === info.frameworkId) ? statuses.get(name) : undefined
-    const { isBound, atLeast } = readAvailabilityRules(status?.definition)
+    const appStatus = group.every(({ framework }) => framework.id === info.frameworkId) ? statuses.get(name) : undefined
+    const { isBound, atLeast } = readAvailabilityRules(appStatus?.definition)
     const runningCount = countInstances(group)
     // Those may well run, so the app never counts as one that has nothing to lose.
-    const presentCount = Math.max(1, countInstances(group.filter(({ agent }) => !absentIds.has(agent))))
+    const presentCount = Math.max(1, countInstances(group.filter(({ agent }) => !inactiveAgentIds.has(agent))))
     return {
       name,
-      isApp: status !== undefined,
+      isApp: appStatus !== undefined,
       countByAgentId: new Map(
-        [...Map.groupBy(group, ({ agent }) => agent)].map(([id, tasks]) => [id, countInstances(tasks)]),
+        [...Map.groupBy(group, ({ agent }) => agent)].map(([agentId, tasks]) => [agentId, countInstances(tasks)]),
       ),
-      wantedCount: status?.instances ?? runningCount,
-      healthyCount: Math.min(status?.healthy ?? runningCount, presentCount),
+      wantedCount: appStatus?.instances ?? runningCount,
+      healthyCount: Math.min(appStatus?.healthy ?? runningCount, presentCount),
       minimumCount: atLeast,
       hasLocalVolume: isBound,
-      scheduler: status ? undefined : schedulers.get(name),
+      scheduler: appStatus ? undefined : schedulerByFramework.get(name),
     }
   })
 }

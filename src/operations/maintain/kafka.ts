@@ -33,14 +33,14 @@ export async function findKafkaRoots(ctx: ClusterContext): Promise<readonly stri
 
 /** The last replica of a partition stays in its ISR while its broker is down, so the broker must be registered too. */
 export function listLaggingPartitions(znodes: ApplicationZnodes): readonly string[] {
-  return listMatchingPaths(znodes, 'brokers/topics/*').flatMap(path => {
-    const name = getZnodeName(path)
-    const topic = readKafkaTopic(znodes, name)
-    if (!topic) return `${name} (unreadable)`
+  return listMatchingPaths(znodes, 'brokers/topics/*').flatMap(topicPath => {
+    const topicName = getZnodeName(topicPath)
+    const topic = readKafkaTopic(znodes, topicName)
+    if (!topic) return `${topicName} (unreadable)`
     return Object.entries(topic.partitions).flatMap(([partition, replicas]) => {
-      const state = readPartitionState(znodes.get(`${path}/partitions/${partition}/state`))
-      const lagging = replicas.filter(id => !state?.isr.includes(id) || !znodes.has(`brokers/ids/${id}`))
-      return lagging.length > 0 ? `${name}-${partition} (broker ${lagging.join(', ')})` : []
+      const state = readPartitionState(znodes.get(`${topicPath}/partitions/${partition}/state`))
+      const laggingBrokers = replicas.filter(id => !state?.isr.includes(id) || !znodes.has(`brokers/ids/${id}`))
+      return laggingBrokers.length > 0 ? `${topicName}-${partition} (broker ${laggingBrokers.join(', ')})` : []
     })
   })
 }
@@ -48,13 +48,13 @@ export function listLaggingPartitions(znodes: ApplicationZnodes): readonly strin
 export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async ({ roots }, ctx, signal) => {
   const wanted = 'every replica in sync'
   const collector = new ApplicationZnodeCollector([kafkaApplication])
-  const patterns = ['brokers/ids/*', 'brokers/topics/*/partitions/*/state']
-  await withBatchClient(ctx, client => readZnodesByPatterns(client, roots, patterns, collector), { signal })
-  const trees = roots.map(root => collector.get(kafkaApplication, root))
-  if (trees.some(znodes => znodes.get('brokers/topics')?.text === undefined))
+  const znodePatterns = ['brokers/ids/*', 'brokers/topics/*/partitions/*/state']
+  await withBatchClient(ctx, client => readZnodesByPatterns(client, roots, znodePatterns, collector), { signal })
+  const kafkaTrees = roots.map(root => collector.get(kafkaApplication, root))
+  if (kafkaTrees.some(znodes => znodes.get('brokers/topics')?.text === undefined))
     return { well: false, unknown: true, saw: "Kafka's topics can't be read", wanted }
-  const partitions = trees.flatMap(listLaggingPartitions)
-  if (partitions.length === 0) return { well: true, saw: wanted, wanted }
-  const saw = `${formatCount(partitions.length, 'partition')} not in sync: ${formatShortList(partitions, ', ', 3)}`
+  const laggingPartitions = kafkaTrees.flatMap(listLaggingPartitions)
+  if (laggingPartitions.length === 0) return { well: true, saw: wanted, wanted }
+  const saw = `${formatCount(laggingPartitions.length, 'partition')} not in sync: ${formatShortList(laggingPartitions, ', ', 3)}`
   return { well: false, saw, wanted, remedy: 'see that these brokers run, and let them catch up' }
 }

@@ -31,45 +31,45 @@ const appOutageRisk = 'app-outage'
 export async function planDcosMaintenance(
   ctx: ClusterContext,
   flags: MaintainFlags,
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan> {
   const { file } = ctx
   const { work, factsByNode, skippedAgents } = await checkMaintenanceRequest(ctx, flags)
   const allMasters = listMasterNames(ctx)
-  const masters = allMasters.filter(name => factsByNode.has(name))
-  const [leadsByNode, listedAgents, marathon, workloads, mesosVersion, { tasks }] = await Promise.all([
+  const chosenMasters = allMasters.filter(masterName => factsByNode.has(masterName))
+  const [ledServicesByNode, listedAgents, marathon, workloads, mesosVersion, { tasks }] = await Promise.all([
     findLeadersByMaster(ctx),
     discoverAgents(ctx),
     discoverMarathon(ctx),
     fetchWorkloads(ctx),
     getMesosLeaderClient(ctx).then(fetchMesosVersion),
-    planTaskLoss(ctx, { stopped: [], reinstalls: false }, flags, userName),
+    planTaskLoss(ctx, { stopped: [], reinstalls: false }, flags, operatorName),
   ])
   const chosenAgents = listedAgents.filter(({ name }) => factsByNode.has(name))
-  assertAllRegistered(new Set(factsByNode.keys()), [...masters, ...chosenAgents.map(({ name }) => name)])
+  assertAllRegistered(new Set(factsByNode.keys()), [...chosenMasters, ...chosenAgents.map(({ name }) => name)])
   const canDrain = ![mesosVersion, ...chosenAgents.map(({ version }) => version)].some(version =>
     isOlderMesosVersion(version ?? minDrainMesosVersion, minDrainMesosVersion),
   )
   const tasksFate = canDrain && !flags.keepsTasks ? 'drained' : work.reboot === 'never' ? 'kept' : 'ended'
   const agents = (await withVersions(ctx, chosenAgents)).map((agent): AgentToMaintain => {
-    const ownWorkloads = workloads.filter(({ countByAgentId }) => countByAgentId.has(agent.id))
+    const agentWorkloads = workloads.filter(({ countByAgentId }) => countByAgentId.has(agent.id))
     return {
       ...agent,
-      workloads: ownWorkloads.map(({ name }) => name),
-      services: ownWorkloads.flatMap(({ scheduler }) => scheduler ?? []),
+      workloads: agentWorkloads.map(({ name }) => name),
+      services: agentWorkloads.flatMap(({ scheduler }) => scheduler ?? []),
     }
   })
 
   const outages = tasksFate === 'kept' ? [] : listOutages(workloads, agents)
-  const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, userName)
-  const risks = [...Map.groupBy(outages, ({ risk }) => risk)].map(([name, group]) => ({
+  const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
+  const risks = [...Map.groupBy(outages, ({ risk }) => risk)].map(([name, riskOutages]) => ({
     name,
     description: `${formatShortList(
-      group.map(({ description }) => description),
+      riskOutages.map(({ description }) => description),
       '. ',
     )}.`,
   }))
-  if (masters.length > 0 && allMasters.length === 1)
+  if (chosenMasters.length > 0 && allMasters.length === 1)
     risks.push({
       name: 'single-master-outage',
       description: 'There is only one master: meanwhile, the cluster has none.',
@@ -82,7 +82,7 @@ export async function planDcosMaintenance(
     allMasters,
     masters: await withVersions(
       ctx,
-      masters.map(name => ({ name, leads: leadsByNode.get(name) ?? [] })),
+      chosenMasters.map(name => ({ name, leads: ledServicesByNode.get(name) ?? [] })),
     ),
     agents,
     otherAgents: listedAgents.filter(({ name }) => !factsByNode.has(name)),
@@ -101,36 +101,36 @@ export async function planDcosMaintenance(
       ...outages.map(({ description }) => lossNote(`${description}.`)),
     ],
     accepted: risks.filter(risk => !openRisks.includes(risk)).map(({ name, description }) => accept(name, description)),
-    backup: masters.length > 0 ? await planBackup(ctx) : [],
+    backup: chosenMasters.length > 0 ? await planBackup(ctx) : [],
     limits: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
     timeouts: getGateTimeouts(file),
   })
-  const fullPlan = flags.agents ? await addSkippedAgentsNote(ctx, plan, skippedAgents) : plan
-  return addTimeEstimates(masters.length > 0 ? await addSigningKeyNoteToPlan(ctx, fullPlan) : fullPlan)
+  const annotatedPlan = flags.agents ? await addSkippedAgentsNote(ctx, plan, skippedAgents) : plan
+  return addTimeEstimates(chosenMasters.length > 0 ? await addSigningKeyNoteToPlan(ctx, annotatedPlan) : annotatedPlan)
 }
 
 /** Lists the workloads that suffer even if the agents go one at a time, each with the agent that has most of it. */
 function listOutages(workloads: readonly Workload[], agents: readonly AgentToMaintain[]) {
-  const nameById = new Map(agents.map(({ id, name }) => [id, name]))
+  const agentNameById = new Map(agents.map(({ id, name }) => [id, name]))
   return workloads.flatMap(workload => {
-    const [[id] = []] = [...workload.countByAgentId]
-      .filter(([id]) => nameById.has(id))
+    const [[busiestAgentId] = []] = [...workload.countByAgentId]
+      .filter(([agentId]) => agentNameById.has(agentId))
       .toSorted(([, a], [, b]) => b - a)
-    const outage = id && describeOutage(workload, [id])
+    const outageText = busiestAgentId && describeOutage(workload, [busiestAgentId])
     const risk: string = workload.isApp ? appOutageRisk : taskLossRisk
-    return outage
+    return outageText
       ? {
           name: workload.name,
           risk,
-          stillServes: keepsServing(workload, id),
-          description: `With ${nameById.get(id)}, ${outage}`,
+          stillServes: keepsServing(workload, busiestAgentId),
+          description: `With ${agentNameById.get(busiestAgentId)}, ${outageText}`,
         }
       : []
   })
 }
 
 async function planBackup(ctx: ClusterContext) {
-  const options = { store: (await ctx.store()).where, encryption: ctx.file.encryption ?? 'none' } as const
-  const backup = planBackupBeforeChange(await discoverCluster(ctx), options)
+  const storeOptions = { store: (await ctx.store()).where, encryption: ctx.file.encryption ?? 'none' } as const
+  const backup = planBackupBeforeChange(await discoverCluster(ctx), storeOptions)
   return [...buildBackupSteps(backup, getGateTimeouts(ctx.file).cluster), ...copyBackupSteps(listCopyStoreNames(ctx))]
 }

@@ -21,18 +21,18 @@ import { checkMaintenanceRequest, type MaintainFlags } from './request.ts'
 export async function planMemberMaintenance(
   ctx: ClusterContext,
   flags: MaintainFlags,
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A maintenance')
   if (flags.keepsTasks) assertClusterHasFeature(ctx.file, 'mesos', '--keep-tasks')
   const { work, factsByNode } = await checkMaintenanceRequest(ctx, flags)
   const sortedMembers = await sortMembersByRole(ctx, [...factsByNode.keys()])
   const members = sortedMembers.map(({ node }) => node)
-  const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, userName)
+  const requireAccepted = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
   const withBroker = members.filter(node => factsByNode.get(node)?.hasKafkaBroker)
   const hasWork = members.length > 0
   const plan = buildMemberMaintenancePlan(work, {
-    ...(await getRolloutOptions(ctx, members, accept)),
+    ...(await getRolloutOptions(ctx, members, requireAccepted)),
     members,
     allMembers: listMasterNames(ctx),
     withBroker,

@@ -52,7 +52,7 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
 
   const chosenNodes = (await resolveNodeSelection(ctx, flags)).toSorted(compareNamesNaturally)
   const inactiveAgents = (flags.agents ? await discoverAgents(ctx) : []).filter(({ standing }) => standing !== 'active')
-  const answers = await mapParallel(chosenNodes, maxParallelNodes, async node => {
+  const factsPerNode = await mapParallel(chosenNodes, maxParallelNodes, async node => {
     try {
       return { node, ...(await fetchBootFacts(ctx, node)) }
     } catch (error) {
@@ -60,13 +60,13 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
       throw error
     }
   })
-  const chosenHosts = answers.filter(answer => answer !== undefined)
+  const chosenHosts = factsPerNode.filter(nodeFacts => nodeFacts !== undefined)
   // Without a command, nothing changes the answer, so the others are not even drained.
   const hosts = chosenHosts.filter(({ needsReboot }) => command || reboot !== 'if-needed' || needsReboot !== false)
   if (reboot !== 'never') await refuseUnsafeReboots(hosts, reboot)
   return {
-    factsByNode: new Map(hosts.map(host => [host.node, host])),
-    skippedAgents: chosenNodes.filter((_, index) => answers[index] === undefined),
+    factsByNode: new Map(hosts.map(hostFacts => [hostFacts.node, hostFacts])),
+    skippedAgents: chosenNodes.filter((_, index) => factsPerNode[index] === undefined),
     work: {
       command,
       reboot,
@@ -80,27 +80,27 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
 
 function isJumpHost({ file, nodes }: ClusterContext, name: NodeName): boolean {
   const { address, host } = getSshTarget(file, { name, address: nodes.get(name)?.address ?? name })
-  const jumpWords = file.ssh.jump?.split(/[,@:]/) ?? []
-  return [name, address, host].some(alias => jumpWords.includes(alias))
+  const jumpSpecParts = file.ssh.jump?.split(/[,@:]/) ?? []
+  return [name, address, host].some(alias => jumpSpecParts.includes(alias))
 }
 
 async function refuseUnsafeReboots(
-  hosts: readonly (BootFacts & { readonly node: NodeName })[],
-  mode: RebootMode,
+  hostFacts: readonly (BootFacts & { readonly node: NodeName })[],
+  rebootMode: RebootMode,
 ): Promise<void> {
-  for (const [bootId, group] of Map.groupBy(hosts, ({ bootId }) => bootId)) {
-    const names = formatShortList(group.map(({ node }) => node))
+  for (const [bootId, group] of Map.groupBy(hostFacts, ({ bootId }) => bootId)) {
+    const nodesText = formatShortList(group.map(({ node }) => node))
     if (await isControlHost(bootId))
       throw refusedError(
-        `dcosctl runs on ${names}, and never reboots its own host.`,
+        `dcosctl runs on ${nodesText}, and never reboots its own host.`,
         'name only the other nodes, or run it on another host',
       )
-    if (group.length > 1) throw refusedError(`${names} share a host, so a reboot would take them down together.`)
+    if (group.length > 1) throw refusedError(`${nodesText} share a host, so a reboot would take them down together.`)
   }
-  const withoutSign = hosts.flatMap(({ node, needsReboot }) => (needsReboot === undefined ? node : []))
-  if (mode === 'if-needed' && withoutSign.length > 0)
+  const undecidedNodes = hostFacts.flatMap(({ node, needsReboot }) => (needsReboot === undefined ? node : []))
+  if (rebootMode === 'if-needed' && undecidedNodes.length > 0)
     throw refusedError(
-      `${formatShortList(withoutSign)} can't tell whether a reboot is needed.`,
+      `${formatShortList(undecidedNodes)} can't tell whether a reboot is needed.`,
       'on Red Hat and CentOS, install yum-utils, which has needs-restarting',
       suggest`or reboot in any case:  --reboot always`,
     )

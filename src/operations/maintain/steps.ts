@@ -33,17 +33,17 @@ export const runCommandHandler: ActionHandler<'run-command'> = {
   probe: probeNodeScript,
   async perform(action, ctx, stepContext) {
     const { node } = action
-    const mask = await sendCommandSecrets(ctx, node, stepContext)
+    const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
     const unit = listMasterNames(ctx).includes(node) ? dcosUnits.zookeeper : ''
     const script = withVariables(runCommandScript, { ...getCommandVariables(action), unit })
-    const log: StepContext['log'] = (line, level) => stepContext.log(mask(line), level)
+    const log: StepContext['log'] = (line, level) => stepContext.log(maskSecrets(line), level)
     const result = await runOrReattachNodeScript(ctx, { node, script, label: 'command' }, { ...stepContext, log })
     if (result.state === 'ended' && result.exit === 0) return 'the command has ended with exit 0'
     // The script's own last line only repeats the exit code.
-    const tail = result.state === 'ended' && result.tail.length > 1 ? result.tail.slice(0, -1) : result.tail
-    const output = formatLastScriptOutput({ ...result, tail: tail.map(mask) })
+    const tailLines = result.state === 'ended' && result.tail.length > 1 ? result.tail.slice(0, -1) : result.tail
+    const outputSuffix = formatLastScriptOutput({ ...result, tail: tailLines.map(maskSecrets) })
     throw new DcosctlError('FAILED', {
-      what: `${describeScriptFailure('command', result)}.${output}`,
+      what: `${describeScriptFailure('command', result)}.${outputSuffix}`,
       next: [`make the command work on ${node}, and a resume runs it again; for another command, abandon this run`],
     })
   },
@@ -79,17 +79,17 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
   async probe({ node, timeLimit }, ctx, stepContext) {
     const oldBootId = stepContext.nameOf?.(stepContext.part)
     const query = async () => {
-      const step = await probeNodeScriptState(ctx, node, stepContext)
-      if (step.state === 'unclear') return step
-      const isOrdered = step.state !== 'absent' && step.state !== 'claimed'
-      return oldBootId && (isOrdered || (await fetchBootId(ctx, node)) !== oldBootId) ? 'under-way' : 'absent'
+      const nodeStep = await probeNodeScriptState(ctx, node, stepContext)
+      if (nodeStep.state === 'unclear') return nodeStep
+      const isRebootOrdered = nodeStep.state !== 'absent' && nodeStep.state !== 'claimed'
+      return oldBootId && (isRebootOrdered || (await fetchBootId(ctx, node)) !== oldBootId) ? 'under-way' : 'absent'
     }
     if (oldBootId === undefined) return query()
     // It may be booting right now.
     stepContext.log('looking whether it has booted')
-    const queryIfUp = () => query().catch(() => undefined)
+    const probeIfUp = () => query().catch(() => undefined)
     return (
-      (await pollUntil(timeLimit, queryIfUp, state => state !== undefined || stepContext.signal.aborted)) ?? query()
+      (await pollUntil(timeLimit, probeIfUp, state => state !== undefined || stepContext.signal.aborted)) ?? query()
     )
   },
 
@@ -99,10 +99,10 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
     if (bootId === undefined) return 'it needs no reboot'
     // The run may have moved to another host since the id was journaled.
     await refuseControlHost(node, bootId)
-    const name = getNodeStepName(ctx, node, stepContext)
+    const stepName = getNodeStepName(ctx, node, stepContext)
     const script = withVariables(rebootScript, { bootId, timeLimit })
     try {
-      await startNodeStep(await ctx.hosts.host(node), { ...name, script, token: stepContext.token })
+      await startNodeStep(await ctx.hosts.host(node), { ...stepName, script, token: stepContext.token })
     } catch (error) {
       if (!isConnectionFailure(error)) throw error
     }
@@ -113,7 +113,7 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
       await pollEagerlyUntil(
         agentStartSeconds,
         () => doesAgentAnswer(ctx, node),
-        answers => answers || stepContext.signal.aborted,
+        isAnswering => isAnswering || stepContext.signal.aborted,
       )
     return 'it has rebooted'
   },
@@ -142,23 +142,23 @@ async function waitForBoot(
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<void> {
-  const name = getNodeStepName(ctx, node, stepContext)
-  const query = async (): Promise<{ readonly problem?: string; readonly isFinal: boolean }> => {
+  const stepName = getNodeStepName(ctx, node, stepContext)
+  const checkBoot = async (): Promise<{ readonly problem?: string; readonly isFinal: boolean }> => {
     const host = await ctx.hosts.host(node)
     if ((await fetchBootId(ctx, node)) !== oldBootId) {
       // The step has no end on the node, and would look like one that was cut off.
-      await removeNodeStep(host, name)
+      await removeNodeStep(host, stepName)
       return { isFinal: true }
     }
-    const step = await getNodeStepState(host, name)
-    if (step.state === 'absent') return { problem: `The order did not reach ${node}.`, isFinal: true }
-    if (step.state === 'ended' && step.exit === refusedExit)
+    const rebootStep = await getNodeStepState(host, stepName)
+    if (rebootStep.state === 'absent') return { problem: `The order did not reach ${node}.`, isFinal: true }
+    if (rebootStep.state === 'ended' && rebootStep.exit === refusedExit)
       return { problem: 'systemd has refused it.', isFinal: true }
     return { problem: 'It has not gone down.', isFinal: false }
   }
   const { problem, isFinal } = await pollEagerlyUntil(
     timeLimit,
-    () => query().catch(error => ({ problem: errorMessage(error), isFinal: false })),
+    () => checkBoot().catch(error => ({ problem: errorMessage(error), isFinal: false })),
     ({ isFinal }) => isFinal || stepContext.signal.aborted,
   )
   if (problem === undefined) return

@@ -17,7 +17,7 @@ export interface Workload {
 }
 
 const countOn = ({ countByAgentId }: Workload, agentIds: readonly string[]): number =>
-  agentIds.reduce((sum, id) => sum + (countByAgentId.get(id) ?? 0), 0)
+  agentIds.reduce((sum, agentId) => sum + (countByAgentId.get(agentId) ?? 0), 0)
 
 export const countMissing = ({ wantedCount, healthyCount }: Workload): number => Math.max(0, wantedCount - healthyCount)
 
@@ -27,11 +27,11 @@ export const keepsServing = (workload: Workload, agentId: string): boolean =>
 /** Returns the harm that needs an acceptance, if these agents are down together. */
 export function describeOutage(workload: Workload, agentIds: readonly string[]): string | undefined {
   const { name, isApp, healthyCount, minimumCount = 0, hasLocalVolume, scheduler } = workload
-  const endingCount = countOn(workload, agentIds)
-  if (endingCount === 0 || scheduler !== undefined) return undefined
-  if (!isApp) return `${name} loses ${formatCount(endingCount, 'task')}`
+  const lostTaskCount = countOn(workload, agentIds)
+  if (lostTaskCount === 0 || scheduler !== undefined) return undefined
+  if (!isApp) return `${name} loses ${formatCount(lostTaskCount, 'task')}`
   // Marathon's counts don't say which instances are the healthy ones, so assume that these are.
-  const remainingCount = healthyCount - endingCount
+  const remainingCount = healthyCount - lostTaskCount
   if (healthyCount === 0 || remainingCount >= Math.max(1, minimumCount)) return undefined
   if (remainingCount > 0)
     return `${name} keeps ${remainingCount} of the ${minimumCount} healthy instances that it needs`
@@ -49,31 +49,31 @@ export interface Obstacle {
   readonly description: string
 }
 
-/** Lists why the agent can't go down now, while the agents in `busyIds` are going down or are down. */
+/** Lists why the agent can't go down now, while the agents in `busyAgentIds` are going down or are down. */
 export function listObstacles(
   workloads: readonly Workload[],
   agentId: string,
-  busyIds: readonly string[],
+  busyAgentIds: readonly string[],
   { accepted, mustServe = [], baseline }: Tolerance,
 ): readonly Obstacle[] {
-  const describe = (workload: Workload): string | undefined => {
+  const describeObstacle = (workload: Workload): string | undefined => {
     const { name, isApp, minimumCount, scheduler, wantedCount, healthyCount } = workload
-    const outage = describeOutage(workload, [agentId, ...busyIds])
+    const outageText = describeOutage(workload, [agentId, ...busyAgentIds])
     // Without a healthy instance there is no outage to name, but its tasks may serve: a new leader has yet to ask them.
-    const hasReserve = minimumCount !== undefined && healthyCount > 0 && outage === undefined
-    if (isApp ? !hasReserve : scheduler !== undefined) {
+    const hasSpareInstances = minimumCount !== undefined && healthyCount > 0 && outageText === undefined
+    if (isApp ? !hasSpareInstances : scheduler !== undefined) {
       // It loses the instances of one agent at a time.
-      if (countOn(workload, busyIds) > 0) return `${name} is losing tasks on another agent`
+      if (countOn(workload, busyAgentIds) > 0) return `${name} is losing tasks on another agent`
       if (countMissing(workload) > (baseline.find(({ id }) => id === name)?.tasks ?? 0))
         return `${name} lacks ${countMissing(workload)} of ${formatCount(wantedCount, 'healthy instance')}`
     }
-    const isAccepted = accepted.includes(name) && (!mustServe.includes(name) || keepsServing(workload, agentId))
-    return isAccepted ? undefined : outage
+    const isOutageAccepted = accepted.includes(name) && (!mustServe.includes(name) || keepsServing(workload, agentId))
+    return isOutageAccepted ? undefined : outageText
   }
   return workloads
     .filter(({ countByAgentId }) => countByAgentId.has(agentId))
     .flatMap(workload => {
-      const description = describe(workload)
+      const description = describeObstacle(workload)
       return description === undefined ? [] : { name: workload.name, description }
     })
 }

@@ -38,23 +38,23 @@ export function loadArchive(
 }
 
 async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: PinnedArchive, version: string) {
-  const reading = isWebUrl(source)
+  const bytesPromise = isWebUrl(source)
     ? withWaitIndicator('the download from', new URL(source).host, download(ctx, new URL(source)))
     : readSmallFileBytes(source, maxArchiveBytes)
-  const bytes = await reading.catch((error: unknown) => {
+  const archiveBytes = await bytesPromise.catch((error: unknown) => {
     const suggestions = isWebUrl(source) ? ['this host downloads it; or get it another way, and name the file'] : []
     throw refusedError(`${source} can't be read: ${errorMessage(error).replace(/\.$/, '')}.`, ...suggestions)
   })
-  const digest = createHash('sha512').update(bytes).digest('hex')
+  const digest = createHash('sha512').update(archiveBytes).digest('hex')
   if (digest !== sha512)
     throw refusedError(
       `${source} is not the archive with this SHA-512: its digest begins ${digest.slice(0, 16)}, not ${sha512.slice(0, 16)}.`,
       'download it again, and take the digest from the .sha512 file of the release',
     )
-  const problem = await findArchiveProblem(bytes, version).catch(
+  const problem = await findArchiveProblem(archiveBytes, version).catch(
     (error: unknown) => `it is not a whole .tar.gz (${errorMessage(error)})`,
   )
-  if (problem === undefined) return bytes
+  if (problem === undefined) return archiveBytes
   throw refusedError(
     `${source} can't be installed: ${problem}.`,
     `take ${getReleaseFolderName(version)}.tar.gz as Apache has published it`,
@@ -66,14 +66,14 @@ export const getReleaseFolderName = (version: string): string =>
   version.startsWith('3.4.') ? `zookeeper-${version}` : `apache-zookeeper-${version}-bin`
 
 /** Links are refused, because a later entry could be written through one. Apache's archives have none. */
-export async function findArchiveProblem(bytes: Buffer, version: string): Promise<string | undefined> {
+export async function findArchiveProblem(bytes: Buffer, wantedVersion: string): Promise<string | undefined> {
   const topFolders = new Set<string>()
-  const versions = new Set<string>()
+  const jarVersions = new Set<string>()
   let unpackedBytes = 0
-  for await (const entry of readTarEntries(Readable.from([bytes]).pipe(createGunzip()))) {
-    const { name, type, size = 0 } = entry.header
-    entry.resume()
-    const [top = '', ...below] = name.split('/').filter(part => part !== '' && part !== '.')
+  for await (const tarEntry of readTarEntries(Readable.from([bytes]).pipe(createGunzip()))) {
+    const { name, type, size = 0 } = tarEntry.header
+    tarEntry.resume()
+    const [top = '', ...below] = name.split('/').filter(segment => segment !== '' && segment !== '.')
     if (name.startsWith('/') || [top, ...below].includes('..')) return `its entry ${name} leaves the folder`
     if (type !== 'file' && type !== 'directory') return `its entry ${name} is no file or folder, but a ${type}`
     unpackedBytes += 512 + size
@@ -81,35 +81,35 @@ export async function findArchiveProblem(bytes: Buffer, version: string): Promis
     // macOS adds files that begin with `._`.
     if (top !== '' && !top.startsWith('._')) topFolders.add(top)
     const [, jarVersion] = /^(?:lib\/)?zookeeper-(\d+\.\d+\.\d+)\.jar$/.exec(below.join('/')) ?? []
-    if (jarVersion) versions.add(jarVersion)
+    if (jarVersion) jarVersions.add(jarVersion)
   }
   if (topFolders.size !== 1) return 'it does not hold exactly one folder'
-  if (versions.size === 0) return 'it has no jar of ZooKeeper, like the archive of its source'
-  return versions.size === 1 && versions.has(version)
+  if (jarVersions.size === 0) return 'it has no jar of ZooKeeper, like the archive of its source'
+  return jarVersions.size === 1 && jarVersions.has(wantedVersion)
     ? undefined
-    : `it holds ${[...versions].join(' and ')}, not ${version}`
+    : `it holds ${[...jarVersions].join(' and ')}, not ${wantedVersion}`
 }
 
 async function download({ file }: ContextWithClusterFile, startUrl: URL): Promise<Buffer> {
   const server = file.upgrade.archiveServer
   let url = new URL(startUrl)
-  for (let redirects = 0; redirects <= maxRedirects; redirects++) {
-    const target = new URL(url)
+  for (let redirectCount = 0; redirectCount <= maxRedirects; redirectCount++) {
+    const requestUrl = new URL(url)
     if (server && url.origin === new URL(server.url).origin) {
-      const login = await readSecret('upgrade.archiveServer.login', server.login, process.env)
-      const [user = '', password = ''] = login.reveal().split(/:(.*)/s, 2)
-      Object.assign(target, { username: encodeURIComponent(user), password: encodeURIComponent(password) })
+      const loginSecret = await readSecret('upgrade.archiveServer.login', server.login, process.env)
+      const [user = '', password = ''] = loginSecret.reveal().split(/:(.*)/s, 2)
+      Object.assign(requestUrl, { username: encodeURIComponent(user), password: encodeURIComponent(password) })
     }
-    const request = { method: 'GET', timeoutMs: downloadTimeoutMs, isFromServer: () => false } as const
-    const sending = sendSmallRequest(target, { ...request, answerTimeoutMs }, defaultProxyEnvironmentOptions)
+    const requestOptions = { method: 'GET', timeoutMs: downloadTimeoutMs, isFromServer: () => false } as const
+    const sending = sendSmallRequest(requestUrl, { ...requestOptions, answerTimeoutMs }, defaultProxyEnvironmentOptions)
     const { status, response, discard } = (await sending).answer
     if (status === 200) return readBody(response)
     discard()
     const { location } = response.headers
     if (status < 300 || status >= 400 || !location) {
-      const suggestion =
+      const loginHint =
         status === 401 || status === 403 ? '; a login goes into upgrade.archiveServer in the cluster file' : ''
-      throw new OperationError(`${url.host} answered ${status}${suggestion}`)
+      throw new OperationError(`${url.host} answered ${status}${loginHint}`)
     }
     url = new URL(location, url)
   }
@@ -118,10 +118,10 @@ async function download({ file }: ContextWithClusterFile, startUrl: URL): Promis
 
 async function readBody(body: AsyncIterable<Buffer>): Promise<Buffer> {
   const chunks: Buffer[] = []
-  let bytes = 0
+  let totalBytes = 0
   for await (const chunk of body) {
-    bytes += chunk.length
-    if (bytes > maxArchiveBytes) throw new OperationError('it is larger than 256 MiB')
+    totalBytes += chunk.length
+    if (totalBytes > maxArchiveBytes) throw new OperationError('it is larger than 256 MiB')
     chunks.push(chunk)
   }
   return Buffer.concat(chunks)

@@ -38,15 +38,15 @@ import { buildEditSettingsScript } from './server-scripts.ts'
 import { findVersionStepNeeds } from './version-steps.ts'
 
 export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, ifDown }, ctx) => {
-  const allMembers = listMasterNames(ctx)
-  const peers = allMembers.filter(name => name !== node)
+  const memberNames = listMasterNames(ctx)
+  const peers = memberNames.filter(name => name !== node)
   const wanted = 'all others in sync, and a quorum of them'
   if (ifDown) await waitOutElection(ctx, node)
-  const [members, steps] = await Promise.all([
-    fetchZookeeperMembers(ctx, allMembers),
+  const [members, runningStepsVerdict] = await Promise.all([
+    fetchZookeeperMembers(ctx, memberNames),
     checkNoRunningSteps(ctx, peers, 'pass'),
   ])
-  if (steps) return steps
+  if (runningStepsVerdict) return runningStepsVerdict
   if (ifDown && (await fetchZookeeperState(ctx, node).then(() => false, provesServiceDown)))
     return { well: true, saw: `${node} does not serve anyway`, wanted }
   if (!hasQuorumWithout(listZookeeperVoters(ctx), node)) {
@@ -55,9 +55,9 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
     // The others can't serve before it is back.
     if (members.some(({ name, state }) => name === node && state === 'out')) return { well: true, saw, wanted }
   }
-  const problem = findQuorumProblemWithout(node, members)
+  const quorumProblem = findQuorumProblemWithout(node, members)
   const otherMembers = members.filter(({ name }) => name !== node)
-  if (problem !== undefined) return explainProblem(ctx, problem, wanted, otherMembers)
+  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, otherMembers)
   const saw = peers.length === 0 ? 'it is the only server' : `${peers.join(', ')} in sync`
   return (await checkMembersHaveSameData(ctx, node, peers, 'restart')) ?? { well: true, saw, wanted }
 }
@@ -79,40 +79,40 @@ export function explainProblem(
   wanted: string,
   members: readonly ZookeeperMemberStatus[],
 ): CheckVerdict {
-  const namesWith = (...statuses: readonly string[]) =>
+  const listNamesInState = (...statuses: readonly string[]) =>
     members.flatMap(({ name, state }) => (statuses.includes(state) ? [name] : []))
-  const downNames = namesWith('out', 'behind')
-  const unknown = namesWith('unknown')
+  const downNames = listNamesInState('out', 'behind')
+  const unknown = listNamesInState('unknown')
   if (downNames.length === 0 && unknown.length > 0)
     return { well: false, unknown: true, saw, wanted, remedy: `bring ${unknown.join(' and ')} back, or within reach` }
   return { well: false, saw, wanted, remedy: suggest`see why:  ${buildZookeeperLogsCommand(ctx, ...downNames)}` }
 }
 
 export const membersServeCheck: GateCheck<'members-serve'> = async (
-  { members: names, version, unlessNoneServes },
+  { members: memberNames, version, unlessNoneServes },
   ctx,
 ) => {
-  const wanted = `${names.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
+  const wanted = `${memberNames.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
   const allMembers = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
   if (unlessNoneServes && allMembers.every(({ state }) => state === 'out'))
     return { well: true, saw: 'no member serves yet', wanted }
-  const members = allMembers.filter(({ name, state }) => names.includes(name) || state === 'leads')
-  const problem = findQuorumProblem(members)
-  if (problem !== undefined) return explainProblem(ctx, problem, wanted, members)
-  const states = await Promise.all(names.map(async name => ({ name, ...(await fetchZookeeperState(ctx, name)) })))
+  const namedAndLeader = allMembers.filter(({ name, state }) => memberNames.includes(name) || state === 'leads')
+  const quorumProblem = findQuorumProblem(namedAndLeader)
+  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, namedAndLeader)
+  const states = await Promise.all(memberNames.map(async name => ({ name, ...(await fetchZookeeperState(ctx, name)) })))
   // A leader with leaderServes=no tells nothing. Among several, it has told its version as a follower.
   const outliers = states.filter(
-    state => version !== undefined && state.version !== version && !(state.takesNoClients && names.length > 1),
+    state => version !== undefined && state.version !== version && !(state.takesNoClients && memberNames.length > 1),
   )
   if (outliers.length > 0) {
     const saw = outliers.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
     return { well: false, saw, wanted }
   }
-  const comparison = await compareMemberZnodeCounts(ctx, listServing(allMembers))
-  const suspects = comparison.hasMajority ? findDivergedMembers(comparison) : names
-  if (hasDivergedMembers(comparison) && suspects.some(name => names.includes(name))) {
-    const remedy = afterAbandoningRun(suggestDisagreementFix(comparison, comparison.leader))
-    return { well: false, saw: formatDisagreement(comparison), wanted, remedy }
+  const znodeComparison = await compareMemberZnodeCounts(ctx, listServing(allMembers))
+  const suspectNames = znodeComparison.hasMajority ? findDivergedMembers(znodeComparison) : memberNames
+  if (hasDivergedMembers(znodeComparison) && suspectNames.some(name => memberNames.includes(name))) {
+    const remedy = afterAbandoningRun(suggestDisagreementFix(znodeComparison, znodeComparison.leader))
+    return { well: false, saw: formatDisagreement(znodeComparison), wanted, remedy }
   }
   return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted }
 }
@@ -137,26 +137,26 @@ export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({
 async function findUpgradeProblems(
   ctx: ClusterContext,
   node: NodeName,
-  to: string,
-  programs: ProgramSwitch | undefined,
+  targetVersion: string,
+  programSwitch: ProgramSwitch | undefined,
 ): Promise<readonly string[]> {
   const host = await ctx.hosts.host(node)
   const [server] = await Promise.all([inspectServer(ctx, node), assertNodeCanRunSteps(host)])
-  const { problems, archiveProblems, lines, needsLogback } = findVersionStepNeeds(server, to)
+  const { problems, archiveProblems, lines, needsLogback } = findVersionStepNeeds(server, targetVersion)
   const { config } = getEnsembleMember(ctx, node)
-  const edits = lines.length > 0 || (needsLogback && programs !== undefined)
-  const scripts = [
-    ...(programs ? [buildCheckProgramsScript(programs, listKeptPaths(ctx, node))] : []),
+  const edits = lines.length > 0 || (needsLogback && programSwitch !== undefined)
+  const checkScripts = [
+    ...(programSwitch ? [buildCheckProgramsScript(programSwitch, listKeptPaths(ctx, node))] : []),
     ...(edits ? [buildEditSettingsScript(config, 'check', [])] : []),
   ]
-  const results = await Promise.all(
-    scripts.map(script => host.run(script, { purpose: 'checking its folders', runAs: 'root', timeoutMs: 60_000 })),
+  const scriptResults = await Promise.all(
+    checkScripts.map(script => host.run(script, { purpose: 'checking its folders', runAs: 'root', timeoutMs: 60_000 })),
   )
   return [
     ...problems,
-    ...(programs ? archiveProblems : []),
+    ...(programSwitch ? archiveProblems : []),
     ...(edits && server.config !== config ? [`it reads ${server.config}, and the cluster file names ${config}`] : []),
-    ...results.flatMap(({ exit, stderr }) => (exit === 0 ? [] : [formatOutputTail(stderr)])),
+    ...scriptResults.flatMap(({ exit, stderr }) => (exit === 0 ? [] : [formatOutputTail(stderr)])),
   ]
 }
 

@@ -14,10 +14,10 @@ const editTimeScript = readScript(import.meta, 'scripts/edit-time.sh')
 /** A server does not tell its settings. So the old ones are those that a backup or a restart has recorded before the edit. */
 async function describeEdit(ctx: ClusterContext, node: NodeName): Promise<string | undefined> {
   const variables = { config: getEnsembleMember(ctx, node).config }
-  const options = { purpose: 'looking for edits', runAs: 'root', variables, timeoutMs: 30_000 } as const
-  const editedMs = 1000 * Number((await (await ctx.hosts.host(node)).run(editTimeScript, options)).stdout)
-  if (!editedMs) return undefined
-  const oldRecord = (await readNodeRecords(ctx, node)).find(({ at }) => Date.parse(at) < editedMs)
+  const scriptOptions = { purpose: 'looking for edits', runAs: 'root', variables, timeoutMs: 30_000 } as const
+  const editedAtMs = 1000 * Number((await (await ctx.hosts.host(node)).run(editTimeScript, scriptOptions)).stdout)
+  if (!editedAtMs) return undefined
+  const oldRecord = (await readNodeRecords(ctx, node)).find(({ at }) => Date.parse(at) < editedAtMs)
   if (!oldRecord) return 'this host has no record of the old values'
   const { facts, keyId } = await fetchNodeRecord(ctx, node)
   const changes = compareNodeFacts(oldRecord.facts, facts, { isPeer: false, hasSameKey: oldRecord.keyId === keyId })
@@ -30,8 +30,8 @@ export async function describeEditedSettings(
   ctx: ClusterContext,
   nodes: readonly NodeName[],
 ): Promise<readonly Note[]> {
-  const texts = await Promise.all(nodes.map(node => describeEdit(ctx, node).catch(() => undefined)))
-  return [...Map.groupBy(nodes, (_, index) => texts[index])].flatMap(([text, group]) =>
-    text ? changeNote(`zoo.cfg has changed since ${formatFullList(group.toSorted())} started: ${text}.`) : [],
+  const editTexts = await Promise.all(nodes.map(node => describeEdit(ctx, node).catch(() => undefined)))
+  return [...Map.groupBy(nodes, (_, index) => editTexts[index])].flatMap(([editText, group]) =>
+    editText ? changeNote(`zoo.cfg has changed since ${formatFullList(group.toSorted())} started: ${editText}.`) : [],
   )
 }

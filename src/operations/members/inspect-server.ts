@@ -27,12 +27,12 @@ export function readClassPath(
 ): ClassPathFacts | undefined {
   const { folder } = process
   const entries = listClassPath(process)
-  const jar = entries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
+  const zookeeperJar = entries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
   const wildcard = entries.find(entry => /(^|\/)lib\/\*$/.test(entry))
-  const classPath = jar ?? wildcard
-  if (classPath === undefined) return undefined
-  const home = dirname(resolve(folder, classPath)).replace(/\/lib$/, '')
-  if (classPath.includes('/bin/../')) return { home, madeBy: 'script' }
+  const zookeeperEntry = zookeeperJar ?? wildcard
+  if (zookeeperEntry === undefined) return undefined
+  const home = dirname(resolve(folder, zookeeperEntry)).replace(/\/lib$/, '')
+  if (zookeeperEntry.includes('/bin/../')) return { home, madeBy: 'script' }
   return { home, madeBy: wildcard !== undefined && resolve(folder, wildcard) === `${home}/lib/*` ? 'wildcard' : 'hand' }
 }
 
@@ -51,54 +51,54 @@ export interface InspectedServer extends ServerFacts {
 
 /** @throws OperationError or NodeError if it does not serve */
 export async function inspectServer(ctx: ClusterContext, node: NodeName): Promise<InspectedServer> {
-  const [state, setup] = await Promise.all([fetchZookeeperState(ctx, node), inspectMemberHost(ctx, node)])
+  const [serverState, setup] = await Promise.all([fetchZookeeperState(ctx, node), inspectMemberHost(ctx, node)])
   const { process } = setup
   const { runAs } = getEnsembleMember(ctx, node)
   if (!process) throw new OperationError(`${runAs} runs no ZooKeeper on ${node}`)
-  const classPath = readClassPath(process)
+  const classPathFacts = readClassPath(process)
   const jaasPath = setup.properties?.get('java.security.auth.login.config')?.replace(/^=?(file:)?/, '') ?? ''
   // An empty entry is the working folder.
   const classFolders = listClassPath(process)
-    .filter(entry => !/(\.jar|\*)$/.test(entry))
-    .map(entry => resolve(process.folder, entry))
+    .filter(classPathEntry => !/(\.jar|\*)$/.test(classPathEntry))
+    .map(classPathEntry => resolve(process.folder, classPathEntry))
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its installation', inspectScript, {
     runAs: { user: runAs },
     variables: {
       pid: process.pid,
       dataDir: setup.dataDir,
       jaasFile: jaasPath,
-      home: classPath?.home ?? '',
+      home: classPathFacts?.home ?? '',
       configFolder: dirname(setup.config),
     },
     args: classFolders,
     timeoutMs: 60_000,
   })
-  const valuesOf = (key: string) =>
-    output.split('\n').flatMap(line => (line.startsWith(`${key} `) ? [line.slice(key.length + 1)] : []))
+  const getOutputValues = (outputKey: string) =>
+    output.split('\n').flatMap(line => (line.startsWith(`${outputKey} `) ? [line.slice(outputKey.length + 1)] : []))
   // A leader with leaderServes=no does not tell its version.
-  const version = state.version ?? valuesOf('jar')[0]
+  const version = serverState.version ?? getOutputValues('jar')[0]
   if (version === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
-  const missesLogback = valuesOf('logback').length > 0 && !setup.properties?.has('logback.configurationFile')
+  const missesLogback = getOutputValues('logback').length > 0 && !setup.properties?.has('logback.configurationFile')
   return {
     node,
     version,
     config: setup.config,
     findMentions: folder =>
-      [...setup.settings, ['its command line', process.command.join(' ')] as const].flatMap(([name, value]) =>
-        `${value}/`.includes(`${folder}/`) ? [name] : [],
+      [...setup.settings, ['its command line', process.command.join(' ')] as const].flatMap(([settingName, value]) =>
+        `${value}/`.includes(`${folder}/`) ? [settingName] : [],
       ),
-    getSetting: name => getZookeeperProperty(setup, name),
+    getSetting: settingName => getZookeeperProperty(setup, settingName),
     portsOfOthers: parseListeningSockets(output).flatMap(({ isOwn, port }) => (isOwn ? [] : [port])),
-    hasSnapshot: valuesOf('snapshot').length > 0,
-    snapshotKib: valuesOf('snapshot').reduce((max, kib) => Math.max(max, Number(kib) || 0), 0),
-    mayUseDigestMd5: valuesOf('digest').length > 0 || setup.properties === undefined,
-    hasHeapLimit: process.command.some(word => word.startsWith('-Xmx')),
-    foldersWithoutLogback: missesLogback ? valuesOf('searched') : undefined,
-    installation: classPath && {
-      ...classPath,
-      realFolder: valuesOf('real')[0] ?? classPath.home,
-      isLink: valuesOf('link').length > 0,
-      ownJars: valuesOf('own-jar'),
+    hasSnapshot: getOutputValues('snapshot').length > 0,
+    snapshotKib: getOutputValues('snapshot').reduce((maxKib, kib) => Math.max(maxKib, Number(kib) || 0), 0),
+    mayUseDigestMd5: getOutputValues('digest').length > 0 || setup.properties === undefined,
+    hasHeapLimit: process.command.some(argument => argument.startsWith('-Xmx')),
+    foldersWithoutLogback: missesLogback ? getOutputValues('searched') : undefined,
+    installation: classPathFacts && {
+      ...classPathFacts,
+      realFolder: getOutputValues('real')[0] ?? classPathFacts.home,
+      isLink: getOutputValues('link').length > 0,
+      ownJars: getOutputValues('own-jar'),
     },
   }
 }

@@ -11,16 +11,16 @@ export interface ListeningSocket {
 
 export function parseListeningSockets(output: string): readonly ListeningSocket[] {
   const ownInodes = new Set([...output.matchAll(/^own (\d+)$/gm)].map(([, inode]) => inode))
-  const [, minPort, maxPort] = /^random (\d+)\s+(\d+)/m.exec(output) ?? []
-  return [...output.matchAll(/^listens (\w+):(\w+) (\d+)$/gm)].map(([, hex = '', portHex = '', inode]) => {
+  const [, minRandomPort, maxRandomPort] = /^random (\d+)\s+(\d+)/m.exec(output) ?? []
+  return [...output.matchAll(/^listens (\w+):(\w+) (\d+)$/gm)].map(([, rawAddressHex = '', portHex = '', inode]) => {
     const port = Number.parseInt(portHex, 16)
     // Java binds an IPv4 address in its IPv6 form.
-    const address = hex.replace(/^0{16}FFFF0000/, '')
+    const addressHex = rawAddressHex.replace(/^0{16}FFFF0000/, '')
     return {
       port,
-      address: /^0+$/.test(address) ? undefined : address,
+      address: /^0+$/.test(addressHex) ? undefined : addressHex,
       isOwn: ownInodes.has(inode),
-      mayBeRandom: port >= Number(minPort) && port <= Number(maxPort),
+      mayBeRandom: port >= Number(minRandomPort) && port <= Number(maxRandomPort),
     }
   })
 }

@@ -10,31 +10,31 @@ import { decodeTransactionLog } from '../../formats/zookeeper/transaction-log.ts
 import { CONTAINER_OWNER } from '../../formats/zookeeper/tree.ts'
 import type { NodeName } from '../../plan/types.ts'
 
-type Open = (file: string) => Promise<AsyncIterable<Uint8Array>>
+type Open = (filePath: string) => Promise<AsyncIterable<Uint8Array>>
 
 /** Returns what this version is known not to read, or undefined. */
 export async function findUnreadableData(
   version: string,
-  files: readonly string[],
+  dataFilePaths: readonly string[],
   openFile: Open,
 ): Promise<string | undefined> {
   if (knowsCreate2InMulti(version)) return undefined
-  const is34 = isOlder(version, '3.5.0')
-  const { snapshots, logs } = parseDataFileNames(files)
+  const isBefore35 = isOlder(version, '3.5.0')
+  const { snapshots, logs } = parseDataFileNames(dataFilePaths)
   const snapshot = snapshots.at(-1)
   if (isOlder(version, '3.6.0') && snapshot && snapshot.compression !== 'none') return `${snapshot.file} is compressed`
   for (const { file } of selectTransactionLogsAfterZxid(logs, snapshot?.zxid ?? 0n))
-    for await (const part of decodeTransactionLog(await openFile(file))) {
-      for (const { transaction } of part.kind === 'records' ? part.records : []) {
+    for await (const logPart of decodeTransactionLog(await openFile(file))) {
+      for (const { transaction } of logPart.kind === 'records' ? logPart.records : []) {
         const { zxid, change, since35 } = transaction
         const reason =
-          is34 && (since35 || createsNewKind(change))
+          isBefore35 && (since35 || createsNewKind(change))
             ? 'is of a kind that came with 3.5'
             : zxid > (snapshot?.zxid ?? 0n) && hasCreate2InMulti(change) && 'is a multi that it would silently skip'
         if (reason) return `transaction 0x${zxid.toString(16)} in ${file} ${reason}`
       }
     }
-  if (!snapshot || !is34) return undefined
+  if (!snapshot || !isBefore35) return undefined
   for await (const part of decodeSnapshot(await openFile(snapshot.file))) {
     const znode = part.kind === 'znodes' && part.znodes.find(({ ephemeralOwner }) => hasNewKind(ephemeralOwner))
     if (znode) return `${Buffer.from(znode.key, 'latin1')} in ${snapshot.file} is a container or TTL znode`
@@ -48,7 +48,7 @@ const createsNewKind = (change: TxnBody): boolean =>
     : change.kind === 'create' && ['container', 'ttl'].includes(change.lifetime.kind)
 
 const hasCreate2InMulti = (change: TxnBody): boolean =>
-  change.kind === 'multi' && change.changes.some(part => part.kind === 'create' && part.isCreate2)
+  change.kind === 'multi' && change.changes.some(subChange => subChange.kind === 'create' && subChange.isCreate2)
 
 const hasNewKind = (owner: bigint): boolean => owner === CONTAINER_OWNER || owner >> 40n === 0xff0000n
 
@@ -59,14 +59,14 @@ export async function findDataThatVersionCannotRead(
 ): Promise<string | undefined> {
   const { runAs: user, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
   const host = await ctx.hosts.host(node)
-  const list = `find "$1/version-2/" "$2/version-2/" -maxdepth 1 -type f -size +0`
+  const listScript = `find "$1/version-2/" "$2/version-2/" -maxdepth 1 -type f -size +0`
   const runAs = { user }
-  const files = await runScriptOrThrow(host, 'listing its data', list, {
+  const fileListing = await runScriptOrThrow(host, 'listing its data', listScript, {
     runAs,
     args: [dataDir, dataLogDir],
     timeoutMs: 30_000,
   })
-  return findUnreadableData(version, [...new Set(files.split('\n'))], file =>
-    host.stream('exec cat -- "$1"', { purpose: 'reading its data', runAs, args: [file], idleTimeoutMs: 60_000 }),
+  return findUnreadableData(version, [...new Set(fileListing.split('\n'))], filePath =>
+    host.stream('exec cat -- "$1"', { purpose: 'reading its data', runAs, args: [filePath], idleTimeoutMs: 60_000 }),
   )
 }

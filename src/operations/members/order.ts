@@ -19,10 +19,10 @@ export interface MemberWithRole {
 
 export async function sortMembersByRole(
   ctx: ClusterContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
 ): Promise<readonly MemberWithRole[]> {
   const members = await Promise.all(
-    names.map(node =>
+    memberNames.map(node =>
       fetchZookeeperState(ctx, node).then(
         ({ mode, version }) => ({ node, role: mode, version }),
         error => ({ node, role: describeFailedQuery(error), version: undefined }),
@@ -48,12 +48,12 @@ const maxElectionSeconds = 10
 /** Asks again while `mayBeElecting` holds. During an election, a healthy member looks like one that is down. */
 export const fetchRolesAfterElection = (
   ctx: ClusterContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
   mayBeElecting: (members: readonly MemberWithRole[]) => boolean,
 ): Promise<readonly MemberWithRole[]> =>
   pollUntil(
     maxElectionSeconds,
-    () => sortMembersByRole(ctx, names),
+    () => sortMembersByRole(ctx, memberNames),
     members => !mayBeElecting(members),
   )
 

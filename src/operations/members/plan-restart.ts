@@ -27,36 +27,36 @@ import { type EnsembleUpgradeFlags, parseInstallCommand, readInstallSecrets } fr
  */
 export async function getRolloutOptions(
   ctx: ClusterContext,
-  names: readonly NodeName[],
-  accept: RiskAcceptanceChecker,
+  memberNames: readonly NodeName[],
+  acceptRisk: RiskAcceptanceChecker,
 ): Promise<MemberRolloutOptions> {
   const [only, ...others] = listMasterNames(ctx)
-  const soloState =
+  const standaloneState =
     only !== undefined && others.length === 0 ? await fetchZookeeperState(ctx, only).catch(() => undefined) : undefined
-  const needed = names.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
-  const reason =
+  const needed = memberNames.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
+  const outageReason =
     others.length === 0
       ? 'There is only one server: while it is down, its clients have no service.'
       : `Without ${needed.join(' or ')} there is no quorum: meanwhile, clients have no service.`
   return {
     cluster: ctx.file.cluster,
-    withoutUnit: names.filter(node => getEnsembleMember(ctx, node).unit === undefined),
+    withoutUnit: memberNames.filter(node => getEnsembleMember(ctx, node).unit === undefined),
     // A server that has written nothing reports 0 or -1.
-    standaloneZxid: soloState && soloState.zxid > 0n ? formatHex(soloState.zxid) : undefined,
+    standaloneZxid: standaloneState && standaloneState.zxid > 0n ? formatHex(standaloneState.zxid) : undefined,
     timeouts: getGateTimeouts(ctx.file),
-    accepted: needed.length > 0 ? [accept(outageRisk, reason)] : [],
+    accepted: needed.length > 0 ? [acceptRisk(outageRisk, outageReason)] : [],
   }
 }
 
 /** Like `getRolloutOptions`, for a restart or rollback: those are also the way out when several members are down. */
 export async function getRepairOptions(
   ctx: ClusterContext,
-  names: readonly NodeName[],
-  accept: RiskAcceptanceChecker,
+  memberNames: readonly NodeName[],
+  acceptRisk: RiskAcceptanceChecker,
 ): Promise<MemberRolloutOptions> {
   const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
   return {
-    ...(await getRolloutOptions(ctx, names, accept)),
+    ...(await getRolloutOptions(ctx, memberNames, acceptRisk)),
     repairs: {
       downNodes: allMembers.filter(isDown).map(({ node }) => node),
       servesNone: allMembers.every(isDown),
@@ -69,12 +69,12 @@ export async function describeInstallCommand(
   ctx: ClusterContext,
   nodes: readonly NodeName[],
 ): Promise<readonly Note[]> {
-  const traits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
-  const dependents = [...new Set(traits.flatMap(trait => Object.keys(trait?.dependents ?? {})))]
+  const allServerTraits = await Promise.all(nodes.map(node => readServerTraits(ctx, node)))
+  const dependentUnits = [...new Set(allServerTraits.flatMap(trait => Object.keys(trait?.dependents ?? {})))]
   return omitFalse<Note>(
     wayBackNote("The trial has today's programs. dcosctl can't try or roll back what your command installs."),
-    dependents.length > 0 &&
-      `If your command restarts ZooKeeper's unit, as Debian's packages do unless /usr/sbin/policy-rc.d forbids it, then ${formatFullList(dependents)} restarts too, and the run pauses.`,
+    dependentUnits.length > 0 &&
+      `If your command restarts ZooKeeper's unit, as Debian's packages do unless /usr/sbin/policy-rc.d forbids it, then ${formatFullList(dependentUnits)} restarts too, and the run pauses.`,
   )
 }
 
@@ -94,16 +94,16 @@ export async function addMemberTimeEstimate(plan: DcosPlan, { timeouts }: Member
 /** @throws DcosctlError REFUSED */
 export async function planMemberRestart(
   ctx: ClusterContext,
-  names: readonly NodeName[],
+  memberNames: readonly NodeName[],
   flags: Pick<EnsembleUpgradeFlags, 'accept' | 'installCommand'> & { readonly reason: string },
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan> {
   assertSudoIsOn(ctx, 'A restart')
   const install = flags.installCommand === undefined ? undefined : parseInstallCommand(ctx.file, flags.installCommand)
   if (install) await readInstallSecrets(ctx.file)
-  const members = await sortMembersByRole(ctx, names)
+  const members = await sortMembersByRole(ctx, memberNames)
   const servingNodes = members.filter(isServing).map(({ node }) => node)
-  const options = await getRepairOptions(ctx, names, createRiskAcceptanceChecker(flags, userName))
+  const rolloutOptions = await getRepairOptions(ctx, memberNames, createRiskAcceptanceChecker(flags, operatorName))
   const orderedNodes = members.map(({ node }) => node)
   const notes = [
     `Reason: ${flags.reason}`,
@@ -112,5 +112,5 @@ export async function planMemberRestart(
     ...(await describeLeftOutTrials(ctx, servingNodes)),
     ...(install ? await describeInstallCommand(ctx, servingNodes) : []),
   ]
-  return addMemberTimeEstimate(buildMemberRestartPlan(orderedNodes, notes, options, install), options)
+  return addMemberTimeEstimate(buildMemberRestartPlan(orderedNodes, notes, rolloutOptions, install), rolloutOptions)
 }

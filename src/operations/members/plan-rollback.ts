@@ -30,7 +30,7 @@ const holdsVersionScript = readScript(import.meta, 'scripts/holds-version.sh')
 /** Returns what the run has begun to change on each member. A step that was only started may be half done. */
 function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
   const lanes = plan.stages.flatMap(({ parts }) =>
-    parts.flatMap(part => (part.kind === 'rolling' && part.id === 'members' ? part.lanes : [])),
+    parts.flatMap(stagePart => (stagePart.kind === 'rolling' && stagePart.id === 'members' ? stagePart.lanes : [])),
   )
   return lanes.flatMap(({ node, parts }) => {
     const begun = parts.filter(part => part.kind === 'step').filter(({ id }) => steps.get(id)?.is !== 'not-started')
@@ -38,8 +38,8 @@ function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
     const [switched] = begun.flatMap(({ id, action }) =>
       action.do === 'switch-programs' ? [{ ...action.programs, isFinished: steps.get(id)?.is === 'finished' }] : [],
     )
-    const [planned] = parts.flatMap(part =>
-      part.kind === 'step' && part.action.do === 'switch-programs' ? [part.action.programs] : [],
+    const [planned] = parts.flatMap(lanePart =>
+      lanePart.kind === 'step' && lanePart.action.do === 'switch-programs' ? [lanePart.action.programs] : [],
     )
     return switched || lines.length > 0 ? [{ node, lines, switched, planned }] : []
   })
@@ -47,7 +47,7 @@ function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
 
 /** Returns the way back from an upgrade from an archive, or a change of settings, that has touched a member. */
 export function suggestRollback({ run, plan, steps }: RunState): Suggestion | undefined {
-  if (![...steps].some(([id, { is }]) => id.startsWith('members/') && is !== 'not-started')) return undefined
+  if (![...steps].some(([stepId, { is }]) => stepId.startsWith('members/') && is !== 'not-started')) return undefined
   if (getRunbookTraits(plan).changesSettings)
     return suggest`or return to the old settings:  dcosctl run rollback ${run}`
   const keepsOldPrograms = plan.madeFrom?.command === 'upgrade-ensemble' && plan.madeFrom.archive !== null
@@ -59,26 +59,26 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   assertSudoIsOn(ctx, 'A rollback')
   if (getRunbookTraits(state.plan).changesSettings) return planSettingsRollback(ctx, state, userName)
   const { run } = state
-  const plan = parsePlan(state.plan)
-  if (plan.madeFrom?.command !== 'upgrade-ensemble' || plan.cluster.id !== ctx.file.cluster.id)
+  const upgradePlan = parsePlan(state.plan)
+  if (upgradePlan.madeFrom?.command !== 'upgrade-ensemble' || upgradePlan.cluster.id !== ctx.file.cluster.id)
     throw refusedError(`Run ${run} is not an upgrade of this ensemble.`, suggest`see all runs:  dcosctl run list`)
-  if (plan.madeFrom.archive === null)
+  if (upgradePlan.madeFrom.archive === null)
     throw refusedError(
       `Run ${run} has used your install command, so dcosctl has not kept the old programs.`,
       suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER`,
     )
-  const changedMembers = listChangedMembers(plan, state)
-  const members: MemberRollback[] = []
-  const unknownNodes: NodeName[] = []
+  const changedMembers = listChangedMembers(upgradePlan, state)
+  const memberRollbacks: MemberRollback[] = []
+  const unknownVersionNodes: NodeName[] = []
   const changedNames = changedMembers.map(({ node }) => node)
   for (const member of await sortMembersByRole(ctx, changedNames)) {
     const { node, version } = member
-    const { lines = [], switched, planned } = changedMembers.find(change => change.node === node) ?? {}
+    const { lines = [], switched, planned } = changedMembers.find(changedMember => changedMember.node === node) ?? {}
     if (!switched) {
       // If a later run has upgraded it, it needs the settings.
-      const isOld = planned && (await hasOldVersion(ctx, member, planned))
-      if (isOld) members.push({ node, lines, programs: undefined, isDown: !isServing(member) })
-      if (isOld === undefined) unknownNodes.push(node)
+      const isOnOldVersion = planned && (await hasOldVersion(ctx, member, planned))
+      if (isOnOldVersion) memberRollbacks.push({ node, lines, programs: undefined, isDown: !isServing(member) })
+      if (isOnOldVersion === undefined) unknownVersionNodes.push(node)
       continue
     }
     const { home, isLink, from, to, isFinished } = switched
@@ -96,42 +96,42 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
       )
     const programs = { home, isLink, from: to, to: from }
     await assertCanSwitch(ctx, node, programs)
-    members.push({ node, lines, programs })
+    memberRollbacks.push({ node, lines, programs })
   }
-  const isOpen = state.status.is === 'paused' || state.status.is === 'running'
-  if (members.length === 0)
+  const isRunOpen = state.status.is === 'paused' || state.status.is === 'running'
+  if (memberRollbacks.length === 0)
     throw refusedError(
-      `No member ${unknownNodes.length > 0 ? 'that can be asked ' : ''}has anything of run ${run} to roll back.`,
-      isOpen
+      `No member ${unknownVersionNodes.length > 0 ? 'that can be asked ' : ''}has anything of run ${run} to roll back.`,
+      isRunOpen
         ? suggest`end that run:  dcosctl run abandon --reason '…'`
         : suggest`to undo an earlier upgrade, name its run; see them:  dcosctl run list`,
     )
   // The upgrade's acceptance of an outage holds for its way back.
-  const accept = createRiskAcceptanceChecker({ accepted: plan.accepted }, userName)
-  const limits = members.flatMap(({ programs }) =>
+  const acceptRisk = createRiskAcceptanceChecker({ accepted: upgradePlan.accepted }, userName)
+  const limitNotes = memberRollbacks.flatMap(({ programs }) =>
     programs ? [`A rollback is possible ${describeRollbackLimit(programs.to.version, programs.from.version)}.`] : [],
   )
-  const nodesToSwitch = members.flatMap(({ node, programs }) => (programs ? [node] : []))
+  const nodesToSwitch = memberRollbacks.flatMap(({ node, programs }) => (programs ? [node] : []))
   const notes = omitFalse<Note>(
-    isOpen && `Run ${run} is abandoned first.`,
+    isRunOpen && `Run ${run} is abandoned first.`,
     changeNote('Only programs and settings go back. The data stays as it is now.'),
-    ...new Set(limits),
+    ...new Set(limitNotes),
     ...(await describeLeftOutTrials(ctx, nodesToSwitch)),
   )
-  const { to } = plan.madeFrom
+  const { to } = upgradePlan.madeFrom
   const untouched = listMasterNames(ctx).filter(
-    name => !changedMembers.some(({ node, switched }) => node === name && switched),
+    memberName => !changedMembers.some(({ node, switched }) => node === memberName && switched),
   )
   const ahead = (await sortMembersByRole(ctx, untouched)).flatMap(({ node, version }) => (version === to ? [node] : []))
   const warnings = omitFalse(
-    unknownNodes.length > 0 &&
-      `The added settings stay on ${formatFullList(unknownNodes)}, whose version can't be found out now. Roll back ${run} again later.`,
+    unknownVersionNodes.length > 0 &&
+      `The added settings stay on ${formatFullList(unknownVersionNodes)}, whose version can't be found out now. Roll back ${run} again later.`,
     ahead.length > 0 &&
       `Still on ${to}, from another run: ${formatFullList(ahead)}. Find that run with \`dcosctl run list\`, and roll it back by its name.`,
   )
-  const names = members.map(({ node }) => node)
-  const options = await getRepairOptions(ctx, names, accept)
-  return addMemberTimeEstimate(buildEnsembleRollbackPlan(members, { run, notes, warnings }, options), options)
+  const rollbackNodes = memberRollbacks.map(({ node }) => node)
+  const rollout = await getRepairOptions(ctx, rollbackNodes, acceptRisk)
+  return addMemberTimeEstimate(buildEnsembleRollbackPlan(memberRollbacks, { run, notes, warnings }, rollout), rollout)
 }
 
 /** Asks the member's disk if its server does not tell. Returns undefined if that fails too. */
@@ -142,14 +142,14 @@ async function hasOldVersion(
 ): Promise<boolean | undefined> {
   if (version !== undefined) return version === from.version
   const variables = { home, version: from.version }
-  const options = { purpose: 'finding its version', runAs: 'root', variables, timeoutMs: 60_000 } as const
-  const scriptRun = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, options))
+  const runOptions = { purpose: 'finding its version', runAs: 'root', variables, timeoutMs: 60_000 } as const
+  const scriptRun = ctx.hosts.host(node).then(host => host.run(holdsVersionScript, runOptions))
   const { exit } = (await ignoreMissing(scriptRun, isTransientOutage)) ?? {}
   return exit === 0 || exit === 1 ? exit === 0 : undefined
 }
 
-async function assertCanSwitch(ctx: ClusterContext, node: NodeName, programs: ProgramSwitch): Promise<void> {
-  const options = { purpose: 'checking its folders', runAs: 'root', timeoutMs: 60_000 } as const
-  const { exit, stderr } = await (await ctx.hosts.host(node)).run(buildCheckSwitchScript(programs), options)
+async function assertCanSwitch(ctx: ClusterContext, node: NodeName, programSwitch: ProgramSwitch): Promise<void> {
+  const runOptions = { purpose: 'checking its folders', runAs: 'root', timeoutMs: 60_000 } as const
+  const { exit, stderr } = await (await ctx.hosts.host(node)).run(buildCheckSwitchScript(programSwitch), runOptions)
   if (exit !== 0) throw refusedError(`${node} can't be rolled back: ${formatOutputTail(stderr)}.`)
 }

@@ -41,11 +41,11 @@ import { checkVersionStep, describeRollbackLimit, findVersionStepNeeds, knownBug
 export async function planEnsembleUpgrade(
   ctx: ClusterContext,
   flags: EnsembleUpgradeFlags,
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan> {
   const request = parseUpgradeRequest(ctx.file, flags)
   await ctx.store()
-  const options = await gatherOptions(ctx, request, flags, userName)
+  const options = await gatherOptions(ctx, request, flags, operatorName)
   const madeFrom = {
     command: 'upgrade-ensemble',
     to: request.to,
@@ -60,31 +60,31 @@ export async function planEnsembleUpgrade(
 /** @throws DcosctlError USAGE or REFUSED */
 export async function planEnsembleRehearsal(ctx: ClusterContext, flags: EnsembleUpgradeFlags): Promise<DcosPlan> {
   const request = parseUpgradeRequest(ctx.file, flags)
-  const { where: store } = await ctx.store()
-  const risks = { accept: ['undocumented-path', knownBugRisk, outageRisk], reason: 'only rehearsed' }
-  const options = await gatherOptions(ctx, request, risks, 'nobody')
+  const { where: storeLocation } = await ctx.store()
+  const acceptFlags = { accept: ['undocumented-path', knownBugRisk, outageRisk], reason: 'only rehearsed' }
+  const options = await gatherOptions(ctx, request, acceptFlags, 'nobody')
   if (options.members.length === 0) throw refusedError(`There is nothing to rehearse: every member runs ${request.to}.`)
-  return buildEnsembleRehearsalPlan(options, store)
+  return buildEnsembleRehearsalPlan(options, storeLocation)
 }
 
 async function gatherOptions(
   ctx: ClusterContext,
   request: UpgradeRequest,
   flags: EnsembleUpgradeFlags,
-  userName: string,
+  operatorName: string,
 ): Promise<EnsembleUpgradeOptions> {
   assertSudoIsOn(ctx, 'An upgrade')
   const { to } = request
   const allMembers = listMasterNames(ctx)
   const sortedMembers = await sortMembersByRole(ctx, allMembers)
   const allServers = await Promise.all(sortedMembers.map(({ node }) => inspectOrRefuse(ctx, node)))
-  const servers = allServers.filter(({ version }) => version !== to)
-  const accept = createRiskAcceptanceChecker(flags, userName)
-  const versions = [...new Set(servers.map(({ version }) => version))]
-  const risks = new Map(versions.flatMap(from => checkVersionStep(from, to, accept)).map(risk => [risk.what, risk]))
-  const names = servers.map(({ node }) => node)
-  const rollout = await getRolloutOptions(ctx, names, accept)
-  const members = servers.map(server => {
+  const serversToUpgrade = allServers.filter(({ version }) => version !== to)
+  const acceptRisk = createRiskAcceptanceChecker(flags, operatorName)
+  const versions = [...new Set(serversToUpgrade.map(({ version }) => version))]
+  const risks = new Map(versions.flatMap(from => checkVersionStep(from, to, acceptRisk)).map(risk => [risk.what, risk]))
+  const nodesToUpgrade = serversToUpgrade.map(({ node }) => node)
+  const rolloutOptions = await getRolloutOptions(ctx, nodesToUpgrade, acceptRisk)
+  const members = serversToUpgrade.map(server => {
     assertStartFindsNewJars(ctx, server)
     const { lines, needsLogback } = findVersionStepNeeds(server, to)
     const install =
@@ -102,17 +102,17 @@ async function gatherOptions(
   await ('archive' in request ? loadArchive(ctx, request.archive, to) : readInstallSecrets(ctx.file))
   const done = allServers.filter(({ version }) => version === to).map(({ node }) => node)
   return {
-    ...rollout,
+    ...rolloutOptions,
     // A saved plan compares the order of these steps, and another member may lead by then.
-    withoutUnit: allMembers.filter(node => rollout.withoutUnit.includes(node)),
-    accepted: [...risks.values(), ...rollout.accepted],
+    withoutUnit: allMembers.filter(node => rolloutOptions.withoutUnit.includes(node)),
+    accepted: [...risks.values(), ...rolloutOptions.accepted],
     to,
     members,
     allMembers,
     copies: listCopyStoreNames(ctx),
     warnings:
       'archive' in request
-        ? mergeByMember(servers, server => warnOfOldFolderInUse(ctx, server, to)).map(getNoteText)
+        ? mergeByMember(serversToUpgrade, server => warnOfOldFolderInUse(ctx, server, to)).map(getNoteText)
         : omitFalse(
             done.length > 0 &&
               `Your command is not run on ${formatFullList(done)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${done.length === allServers.length ? '--members' : done.join(' ')} --install-command '…' --reason '…'`,
@@ -121,12 +121,12 @@ async function gatherOptions(
     notes: omitFalse(
       describeRoles(sortedMembers),
       'archive' in request && done.length > 0 && `Not touched, because on ${to} already: ${formatFullList(done)}.`,
-      ...mergeByMember(servers, server => [
+      ...mergeByMember(serversToUpgrade, server => [
         ...findVersionStepNeeds(server, to).notes,
         ...('archive' in request ? describeArchiveUpgrade(server, to) : describeCommandUpgrade(ctx, server)),
       ]),
-      ...('archive' in request ? [] : await describeInstallCommand(ctx, names)),
-      ...(await describeLeftOutTrials(ctx, names)),
+      ...('archive' in request ? [] : await describeInstallCommand(ctx, nodesToUpgrade)),
+      ...(await describeLeftOutTrials(ctx, nodesToUpgrade)),
     ),
   }
 }
@@ -148,14 +148,14 @@ const inspectOrRefuse = (ctx: ClusterContext, node: NodeName): Promise<Inspected
 /** The plan prints the steps of one member, so the notes say on which members each difference is. */
 function mergeByMember(
   servers: readonly InspectedServer[],
-  describe: (server: InspectedServer) => readonly Note[],
+  describeServer: (server: InspectedServer) => readonly Note[],
 ): readonly Note[] {
-  const notes = servers.flatMap(server => describe(server).map(note => ({ note, node: server.node })))
-  return [...Map.groupBy(notes, ({ note }) => getNoteText(note))].map(([shared, group]) => {
+  const memberNotes = servers.flatMap(server => describeServer(server).map(note => ({ note, node: server.node })))
+  return [...Map.groupBy(memberNotes, ({ note }) => getNoteText(note))].map(([noteText, group]) => {
     const text =
-      group.length === servers.length ? shared : `On ${formatFullList(group.map(({ node }) => node))}: ${shared}`
-    const note = group[0]?.note
-    return typeof note === 'object' ? { ...note, text } : text
+      group.length === servers.length ? noteText : `On ${formatFullList(group.map(({ node }) => node))}: ${noteText}`
+    const firstNote = group[0]?.note
+    return typeof firstNote === 'object' ? { ...firstNote, text } : text
   })
 }
 
@@ -172,12 +172,12 @@ function describeCommandUpgrade(ctx: ClusterContext, { node, installation }: Ins
 
 function describeArchiveUpgrade(server: InspectedServer, to: string): readonly Note[] {
   const { home, isLink, from } = planProgramSwitch(server, to)
-  const ownJars = server.installation?.ownJars ?? []
+  const operatorJars = server.installation?.ownJars ?? []
   return omitFalse<Note>(
     changeNote(
       `The folders bin, lib and docs in ${home} are replaced, so edits to ZooKeeper's own scripts are not carried over. All else is kept.`,
     ),
-    ownJars.length > 0 && `Your jars are kept: ${ownJars.join(', ')}.`,
+    operatorJars.length > 0 && `Your jars are kept: ${operatorJars.join(', ')}.`,
     isLink &&
       `All else in ${from.folder}, such as conf, moves to the new folder. The old paths keep working as symbolic links.`,
     wayBackNote(`\`dcosctl run rollback\` returns to ${from.version} ${describeRollbackLimit(from.version, to)}.`),
@@ -185,15 +185,15 @@ function describeArchiveUpgrade(server: InspectedServer, to: string): readonly N
 }
 
 /** The server would not start, or start empty, once the old folder with its links is deleted. */
-function warnOfOldFolderInUse(ctx: ClusterContext, server: InspectedServer, to: string): readonly string[] {
-  const { home, isLink, from } = planProgramSwitch(server, to)
-  const names = isLink ? server.findMentions(from.folder) : []
+function warnOfOldFolderInUse(ctx: ClusterContext, server: InspectedServer, targetVersion: string): readonly string[] {
+  const { home, isLink, from } = planProgramSwitch(server, targetVersion)
+  const mentioningPlaces = isLink ? server.findMentions(from.folder) : []
   const { config, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, server.node)
   const isInClusterFile = isLink && [config, dataDir, dataLogDir].some(path => path.startsWith(`${from.folder}/`))
   return omitFalse(
-    names.length > 0 &&
-      `Don't delete ${from.folder} afterwards: it is named in ${formatFullList(names)}. First write ${home} there and wherever the cluster file has that folder, and restart.`,
-    names.length === 0 &&
+    mentioningPlaces.length > 0 &&
+      `Don't delete ${from.folder} afterwards: it is named in ${formatFullList(mentioningPlaces)}. First write ${home} there and wherever the cluster file has that folder, and restart.`,
+    mentioningPlaces.length === 0 &&
       isInClusterFile &&
       `Don't delete ${from.folder} afterwards: the cluster file names it. First write ${home} there.`,
   )
@@ -212,42 +212,42 @@ function assertStartFindsNewJars(ctx: ClusterContext, { node, installation }: In
 /** @throws DcosctlError REFUSED */
 export function planProgramSwitch(
   { node, version, installation }: Pick<InspectedServer, 'node' | 'version' | 'installation'>,
-  to: string,
+  targetVersion: string,
 ): ProgramSwitch {
-  const refuse = (reason: string) =>
+  const refuse = (refusalReason: string) =>
     refusedError(
-      `ZooKeeper on ${node} can't be upgraded from an archive: ${reason}.`,
-      suggest`use your packages or a script:  dcosctl upgrade --to ${to} --install-command '…'`,
+      `ZooKeeper on ${node} can't be upgraded from an archive: ${refusalReason}.`,
+      suggest`use your packages or a script:  dcosctl upgrade --to ${targetVersion} --install-command '…'`,
     )
   if (!installation) throw refuse('its class path shows no folder of one')
   const { home, realFolder, madeBy } = installation
   if (madeBy === 'hand') throw refuse(`its class path names single jars in ${home}, and is not made by bin/zkServer.sh`)
   // A link without a version in its target only puts the folder on another disk.
   const isLink = installation.isLink && /\d\.\d/.test(basename(realFolder))
-  const parsed = programSwitchSchema.safeParse({
+  const parsedSwitch = programSwitchSchema.safeParse({
     home,
     isLink,
     from: { version, folder: isLink ? realFolder : `${home}/.dcosctl/${version}` },
     to: {
-      version: to,
+      version: targetVersion,
       folder: isLink
-        ? `${dirname(realFolder).replace(/\/$/, '')}/${getReleaseFolderName(to)}`
-        : `${home}/.dcosctl/${to}`,
+        ? `${dirname(realFolder).replace(/\/$/, '')}/${getReleaseFolderName(targetVersion)}`
+        : `${home}/.dcosctl/${targetVersion}`,
     },
   })
-  if (parsed.success) return parsed.data
+  if (parsedSwitch.success) return parsedSwitch.data
   throw refuse(`the path ${isLink ? realFolder : home} has unusual characters`)
 }
 
 /** Returns the parts of a backup for another plan, without their stage's prefix, which they get again. */
 export async function planEnsembleBackupParts(
   ctx: ClusterContext,
-  marks: { readonly purpose?: 'before-upgrade' } = {},
+  backupOptions: { readonly purpose?: 'before-upgrade' } = {},
 ) {
-  const backup = buildEnsembleBackupPlan(
+  const backupPlan = buildEnsembleBackupPlan(
     await discoverEnsembleFacts(ctx, 'files'),
-    { store: (await ctx.store()).where, encryption: ctx.file.encryption ?? 'none', method: 'files', ...marks },
+    { store: (await ctx.store()).where, encryption: ctx.file.encryption ?? 'none', method: 'files', ...backupOptions },
     getGateTimeouts(ctx.file).cluster,
   )
-  return (backup.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
+  return (backupPlan.stages.at(-1)?.parts ?? []).map(part => ({ ...part, id: basename(part.id) }))
 }

@@ -32,20 +32,20 @@ const withPrograms = (script: string, { home, isLink, from, to }: ProgramSwitch,
     ...more,
   })
 
-const getCheckVariables = (programs: ProgramSwitch, keptPaths: readonly string[]): ScriptVariables => ({
+const getCheckVariables = (programSwitch: ProgramSwitch, keptPaths: readonly string[]): ScriptVariables => ({
   kept: keptPaths.join('\n'),
-  checkMovesScript: withPrograms(ownerScripts.checkMoves, programs),
+  checkMovesScript: withPrograms(ownerScripts.checkMoves, programSwitch),
 })
 
-const getSwitchVariables = (programs: ProgramSwitch): ScriptVariables => ({
-  checkSwitchScript: withPrograms(ownerScripts.checkSwitch, programs),
-  moveScript: withPrograms(programs.isLink ? ownerScripts.carryOver : ownerScripts.exchange, programs),
-  relinkScript: withPrograms(ownerScripts.relink, programs),
+const getSwitchVariables = (programSwitch: ProgramSwitch): ScriptVariables => ({
+  checkSwitchScript: withPrograms(ownerScripts.checkSwitch, programSwitch),
+  moveScript: withPrograms(programSwitch.isLink ? ownerScripts.carryOver : ownerScripts.exchange, programSwitch),
+  relinkScript: withPrograms(ownerScripts.relink, programSwitch),
 })
 
 /** @param keptPaths the data folders and settings, which must not be among the programs */
-export const buildCheckProgramsScript = (programs: ProgramSwitch, keptPaths: readonly string[]): string =>
-  withPrograms(checkProgramsScript, programs, getCheckVariables(programs, keptPaths))
+export const buildCheckProgramsScript = (programSwitch: ProgramSwitch, keptPaths: readonly string[]): string =>
+  withPrograms(checkProgramsScript, programSwitch, getCheckVariables(programSwitch, keptPaths))
 
 export interface UnpackOptions {
   /** Its path on the member. */
@@ -56,13 +56,13 @@ export interface UnpackOptions {
 }
 
 export const buildUnpackScript = (
-  programs: ProgramSwitch,
+  programSwitch: ProgramSwitch,
   keptPaths: readonly string[],
   { archive, sha512, isRehearsal = false, removesArchive = false }: UnpackOptions,
 ): string =>
-  withPrograms(unpackScript, programs, {
-    ...getCheckVariables(programs, keptPaths),
-    unpackScript: withPrograms(isRehearsal ? ownerScripts.rehearseUnpack : ownerScripts.unpack, programs),
+  withPrograms(unpackScript, programSwitch, {
+    ...getCheckVariables(programSwitch, keptPaths),
+    unpackScript: withPrograms(isRehearsal ? ownerScripts.rehearseUnpack : ownerScripts.unpack, programSwitch),
     archive,
     sha512,
     isRehearsal: String(isRehearsal),
@@ -72,8 +72,8 @@ export const buildUnpackScript = (
 export const buildCheckSwitchScript = (programs: ProgramSwitch): string =>
   withPrograms(checkSwitchScript, programs, { checkSwitchScript: withPrograms(ownerScripts.checkSwitch, programs) })
 
-export const buildSwitchScript = (programs: ProgramSwitch): string =>
-  withPrograms(switchScript, programs, getSwitchVariables(programs))
+export const buildSwitchScript = (programSwitch: ProgramSwitch): string =>
+  withPrograms(switchScript, programSwitch, getSwitchVariables(programSwitch))
 
 export const buildSwitchAndRestartScript = (programs: ProgramSwitch, server: ServerToRestart): string =>
   withPrograms(switchAndRestartScript, programs, { ...getSwitchVariables(programs), ...getServerVariables(server) })

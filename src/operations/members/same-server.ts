@@ -36,7 +36,7 @@ export async function noteServerTraits(ctx: ClusterContext, node: NodeName, { ru
 
 export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyReports }, ctx, _signal, _again, info) => {
   const wanted = 'the same options, ports, logins and log, and no other unit restarted'
-  const savedRecord = await runScriptOrThrow(
+  const traitsFileText = await runScriptOrThrow(
     await ctx.hosts.host(node),
     'reading how its server ran',
     '[ ! -e "$file" ] || cat "$file"',
@@ -46,7 +46,7 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
       timeoutMs: 30_000,
     },
   )
-  const [run, text] = savedRecord.split('\n')
+  const [run, text] = traitsFileText.split('\n')
   if (run !== info?.run || !text) return { well: true, saw: 'not compared, since it could not be asked before', wanted }
   const oldTraits = serverTraitsSchema.parse(JSON.parse(text))
   const newTraits = await readServerTraits(ctx, node)

@@ -82,21 +82,21 @@ function buildLogbackSettings({ file }: LogbackOptions): string {
 export const buildEditSettingsScript = (
   config: string,
   mode: 'add' | 'remove' | 'set' | 'check',
-  lines: readonly string[],
-  logback: LogbackOptions | false = false,
+  settingLines: readonly string[],
+  logbackOptions: LogbackOptions | false = false,
 ): string =>
   withVariables(editSettingsScript, {
     config,
     editScript: withVariables(editAsOwnerScript, {
       how: mode,
-      lines: lines.join('\n'),
-      logback: logback ? buildLogbackSettings(logback) : '',
+      lines: settingLines.join('\n'),
+      logback: logbackOptions ? buildLogbackSettings(logbackOptions) : '',
     }),
   })
 
-export function buildChangeSettingsScript(config: string, changes: readonly SettingChange[]): string {
-  const lines = changes.map(({ key, to }) => (to === null ? key : `${key}=${to.replaceAll('\\', '\\\\')}`))
-  return buildEditSettingsScript(config, 'set', lines)
+export function buildChangeSettingsScript(configPath: string, changes: readonly SettingChange[]): string {
+  const settingLines = changes.map(({ key, to }) => (to === null ? key : `${key}=${to.replaceAll('\\', '\\\\')}`))
+  return buildEditSettingsScript(configPath, 'set', settingLines)
 }
 
 export const buildConfigureScript = (server: ServerToRestart, editScript: string): string =>

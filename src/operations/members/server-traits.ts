@@ -49,14 +49,14 @@ export async function readServerTraits(ctx: ClusterContext, node: NodeName): Pro
   const ports = parseListeningSockets(output)
     .filter(({ isOwn, mayBeRandom, port }) => isOwn && (!mayBeRandom || port === clientPort) && !byRole.includes(port))
     .map(({ port }) => port)
-  const writtenPaths = [...output.matchAll(/^writes (.*)$/gm)].map(([, path = '']) => path)
+  const writtenPaths = [...output.matchAll(/^writes (.*)$/gm)].map(([, writtenPath = '']) => writtenPath)
   return {
     options: listJvmOptions(process),
     ports: [...new Set(ports)],
     logins: (await offersDigestMd5(ctx, node, setup)) ? ['DIGEST-MD5'] : [],
     logFiles: writtenPaths.filter(path => !/\/version-2\/|\/hsperfdata_|^\/tmp\/| \(deleted\)$/.test(path)),
     dependents: Object.fromEntries(
-      [...output.matchAll(/^dependent (\S+) (.*)$/gm)].map(([, unit, startedAt]) => [unit, startedAt]),
+      [...output.matchAll(/^dependent (\S+) (.*)$/gm)].map(([, unit, unitStartTime]) => [unit, unitStartTime]),
     ),
   }
 }
@@ -64,8 +64,8 @@ export async function readServerTraits(ctx: ClusterContext, node: NodeName): Pro
 /** Returns the file to which log4j writes, for the logback.xml that replaces its settings. */
 export async function findLogbackOptions(ctx: ClusterContext, node: NodeName): Promise<LogbackOptions> {
   const { logFiles = [], options = [] } = (await readServerTraits(ctx, node)) ?? {}
-  const isOfJvm = (file: string) => /gc[^/]*$|audit[^/]*$/.test(file) || options.some(option => option.includes(file))
-  return { file: logFiles.find(file => /^[\w/.@+-]+\.log$/.test(file) && !isOfJvm(file)) }
+  const isJvmLog = (file: string) => /gc[^/]*$|audit[^/]*$/.test(file) || options.some(option => option.includes(file))
+  return { file: logFiles.find(logFile => /^[\w/.@+-]+\.log$/.test(logFile) && !isJvmLog(logFile)) }
 }
 
 /** A server without a JAAS file is not asked, since it would log an error. */
@@ -83,8 +83,8 @@ const optionsOfScripts =
 
 /** Returns the options with a fingerprint in place of a value that may be secret. */
 export const listJvmOptions = ({ command, environment }: Pick<ZookeeperProcess, 'command' | 'environment'>): string[] =>
-  [...command.slice(1), ...Object.values(environment).flatMap(text => text?.split(/\s+/) ?? [])]
-    .filter(word => /^[-@]/.test(word) && !optionsOfScripts.test(word))
+  [...command.slice(1), ...Object.values(environment).flatMap(variableValue => variableValue?.split(/\s+/) ?? [])]
+    .filter(argument => /^[-@]/.test(argument) && !optionsOfScripts.test(argument))
     .map(word =>
       /pass|pwd|secret|digest|token|key=|credential|:\/\/.*@/i.test(word) ? word.replace(/=(.*)/s, hideValue) : word,
     )
@@ -100,19 +100,19 @@ const withoutNumbers = (text: string): string =>
     .replace(/\.current$/, '')
 
 export function listTraitDifferences(before: ServerTraits, current: ServerTraits): readonly string[] {
-  const missing = <T>(items: readonly T[], otherItems: readonly T[], key = (item: T): unknown => item) =>
-    [...new Set(items)].filter(item => !otherItems.map(key).includes(key(item)))
+  const missing = <T>(items: readonly T[], otherItems: readonly T[], getKey = (item: T): unknown => item) =>
+    [...new Set(items)].filter(item => !otherItems.map(getKey).includes(getKey(item)))
   return [
     ...missing(before.options, current.options, withoutVersions).map(option => `it has lost the JVM option ${option}`),
     ...missing(current.options, before.options, withoutVersions).map(option => `it has the new JVM option ${option}`),
-    ...missing(before.ports, current.ports).map(port => `it no longer listens on port ${port}`),
-    ...missing(current.ports, before.ports).map(port => `it now listens on port ${port}`),
-    ...missing(before.logins, current.logins).map(login => `it no longer lets clients log in with ${login}`),
-    ...missing(before.logFiles, current.logFiles, withoutNumbers).map(file => `it no longer writes to ${file}`),
-    ...Object.entries(before.dependents).flatMap(([unit, startedAt]) =>
-      current.dependents[unit] === startedAt
+    ...missing(before.ports, current.ports).map(closedPort => `it no longer listens on port ${closedPort}`),
+    ...missing(current.ports, before.ports).map(newPort => `it now listens on port ${newPort}`),
+    ...missing(before.logins, current.logins).map(mechanism => `it no longer lets clients log in with ${mechanism}`),
+    ...missing(before.logFiles, current.logFiles, withoutNumbers).map(logFile => `it no longer writes to ${logFile}`),
+    ...Object.entries(before.dependents).flatMap(([dependentUnit, oldStartTime]) =>
+      current.dependents[dependentUnit] === oldStartTime
         ? []
-        : [`${unit} ${unit in current.dependents ? 'was restarted' : 'has stopped'}`],
+        : [`${dependentUnit} ${dependentUnit in current.dependents ? 'was restarted' : 'has stopped'}`],
     ),
   ]
 }

@@ -54,9 +54,9 @@ export function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart 
 }
 
 /** Runs a script that stops the server, and notes first how it ran. */
-const runRestartScript: typeof runMaskedScript = async (ctx, script, stepContext, mask) => {
+const runRestartScript: typeof runMaskedScript = async (ctx, script, stepContext, maskSecrets) => {
   if (!(await hasScriptStarted(ctx, script.node, stepContext))) await noteServerTraits(ctx, script.node, stepContext)
-  await runMaskedScript(ctx, script, stepContext, mask)
+  await runMaskedScript(ctx, script, stepContext, maskSecrets)
 }
 
 /** `mask` hides secrets in the script's output. */
@@ -70,8 +70,8 @@ export async function runMaskedScript(
   if (ended.state === 'ended' && ended.exit === 0) return
   if (ended.state === 'lost')
     throw new OperationError(`${ended.reason}, so ZooKeeper may be down on ${script.node}. A resume repeats the step`)
-  const output = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
-  throw new OperationError(`${describeScriptFailure(script.label, ended)}.${output}`)
+  const outputSuffix = formatLastScriptOutput({ ...ended, tail: ended.tail.map(mask) })
+  throw new OperationError(`${describeScriptFailure(script.label, ended)}.${outputSuffix}`)
 }
 
 export const restartMemberHandler: ActionHandler<'restart-member'> = {
@@ -89,9 +89,9 @@ export const configureMemberHandler: ActionHandler<'configure-member'> = {
     const { config } = getEnsembleMember(ctx, node)
     const [server, editScript] = [getServer(ctx, node), buildChangeSettingsScript(config, changes)]
     const settings = move && (await readSettingsFile(ctx, node, config))
-    const isSwitched = changes.every(({ key, to }) => !isDataFolderKey(key) || (settings?.get(key) ?? null) === to)
+    const hasNewFolders = changes.every(({ key, to }) => !isDataFolderKey(key) || (settings?.get(key) ?? null) === to)
     const script = move
-      ? buildMoveDataScript(server, editScript, move, isSwitched)
+      ? buildMoveDataScript(server, editScript, move, hasNewFolders)
       : buildConfigureScript(server, editScript)
     await runRestartScript(ctx, { node, script, label: 'change' }, stepContext)
     // The gates go by some settings, such as leaderServes.
@@ -114,14 +114,14 @@ export async function sendCommandSecrets(
   ctx: ClusterContext,
   node: NodeName,
   stepContext: StepContext,
-): Promise<(line: string) => string> {
+): Promise<(outputLine: string) => string> {
   const secrets = await readInstallSecrets(ctx.file)
   if (!(await hasScriptStarted(ctx, node, stepContext))) {
     const exports = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
     await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { runAs: 'root', mode: 0o600 })
   }
   const secretLines = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
-  return line => secretLines.reduce((text, secret) => text.replaceAll(secret, '***'), line)
+  return outputLine => secretLines.reduce((text, secret) => text.replaceAll(secret, '***'), outputLine)
 }
 
 /** A server that takes longer is left to the gate. */
@@ -132,23 +132,23 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
   async probe(action, ctx, stepContext) {
     const probeResult = await probeNodeScript(action, ctx, stepContext)
     if (probeResult !== 'in-place') return probeResult
-    const state = await fetchZookeeperState(ctx, action.node).catch(() => undefined)
-    return !action.to || (state && (state.version ?? action.to) === action.to) ? probeResult : 'under-way'
+    const serverState = await fetchZookeeperState(ctx, action.node).catch(() => undefined)
+    return !action.to || (serverState && (serverState.version ?? action.to) === action.to) ? probeResult : 'under-way'
   },
   async perform(action, ctx, stepContext) {
     const { node, to } = action
-    const mask = await sendCommandSecrets(ctx, node, stepContext)
+    const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
     const script = buildInstallCommandScript(getServer(ctx, node), action)
-    await runRestartScript(ctx, { node, script, label: 'installation' }, stepContext, mask)
+    await runRestartScript(ctx, { node, script, label: 'installation' }, stepContext, maskSecrets)
     // As a failed step, and not at the gate, it is tried again by a resume.
-    const query = () => fetchZookeeperState(ctx, node).catch(() => undefined)
-    const state =
+    const tryFetchState = () => fetchZookeeperState(ctx, node).catch(() => undefined)
+    const serverState =
       to === undefined
         ? undefined
-        : await pollUntil(startSeconds, query, answer => answer !== undefined || stepContext.signal.aborted)
-    if (state?.version === undefined || state.version === to) return 'the command has ended with exit 0'
+        : await pollUntil(startSeconds, tryFetchState, answer => answer !== undefined || stepContext.signal.aborted)
+    if (serverState?.version === undefined || serverState.version === to) return 'the command has ended with exit 0'
     throw new DcosctlError('FAILED', {
-      what: `the command has ended with exit 0, but ${node} runs ${state.version}, not ${to}`,
+      what: `the command has ended with exit 0, but ${node} runs ${serverState.version}, not ${to}`,
       state: '',
       next: ['make the command work there, and a resume runs it again; for another command, abandon this run'],
     })
@@ -163,8 +163,8 @@ export async function uploadToOwnFolder(
   { signal }: StepContext,
 ): Promise<void> {
   const host = () => ctx.hosts.host(node)
-  const options = { runAs: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
-  await runScriptOrThrow(await host(), 'making its folder', makeOwnFolderScript, options)
+  const runOptions = { runAs: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
+  await runScriptOrThrow(await host(), 'making its folder', makeOwnFolderScript, runOptions)
   await uploadInChunks([{ host, runAs: 'root', path }], content, signal)
 }
 
@@ -175,12 +175,12 @@ async function unpackArchive(
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<string> {
-  const path = `${dcosctlDataDirOnNode}/zookeeper-${getEnsembleMember(ctx, node).clientPort}.tar.gz`
+  const archivePath = `${dcosctlDataDirOnNode}/zookeeper-${getEnsembleMember(ctx, node).clientPort}.tar.gz`
   if (!(await hasScriptStarted(ctx, node, stepContext))) {
-    const bytes = await loadArchive(ctx, archive, programs.to.version)
-    await uploadToOwnFolder(ctx, node, path, Readable.from([bytes]), stepContext)
+    const archiveBytes = await loadArchive(ctx, archive, programs.to.version)
+    await uploadToOwnFolder(ctx, node, archivePath, Readable.from([archiveBytes]), stepContext)
   }
-  const unpackOptions = { archive: path, sha512: archive.sha512, isRehearsal, removesArchive: true }
+  const unpackOptions = { archive: archivePath, sha512: archive.sha512, isRehearsal, removesArchive: true }
   const script = buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions)
   return (await runNodeScriptOrThrow(ctx, { node, script, label: 'unpacking' }, stepContext)).at(-1) ?? ''
 }

@@ -28,19 +28,19 @@ const ways = [
 
 /** @throws DcosctlError USAGE */
 export function parseUpgradeRequest(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   { to, archive, sha512, installCommand }: EnsembleUpgradeFlags,
 ): UpgradeRequest {
   if (to === undefined) throw usageError('Say which version of ZooKeeper to install, and how.', ...ways)
   if (!zookeeperVersionSchema.safeParse(to).success) throw usageError(`--to takes a version such as 3.9.5, not ${to}.`)
   if (archive !== undefined) return { to, archive: { source: parseSource(archive), sha512: parseDigest(sha512 ?? '') } }
-  const command = installCommand ?? file.upgrade.installCommand
+  const command = installCommand ?? clusterFile.upgrade.installCommand
   if (command === undefined) throw usageError(`Say how ${to} is installed.`, ...ways)
-  return { to, ...parseInstallCommand(file, command) }
+  return { to, ...parseInstallCommand(clusterFile, command) }
 }
 
 /** @throws DcosctlError USAGE */
-export function parseInstallCommand(file: ClusterFile, command: string): InstallCommand {
+export function parseInstallCommand(clusterFile: ClusterFile, command: string): InstallCommand {
   if (!installCommandSchema.safeParse(command).success)
     throw usageError('The install command is empty, has invisible characters, or has more than 4096.')
   if (/:\/\/[^/\s:@]+:[^/\s@$][^/\s@]*@/.test(command))
@@ -48,7 +48,7 @@ export function parseInstallCommand(file: ClusterFile, command: string): Install
       'The install command has a password in a URL. Plan and journal would keep it.',
       suggest`use $PASSWORD there, and add to the cluster file:  upgrade: { secrets: { PASSWORD: { env: PASSWORD } } }`,
     )
-  return { command, timeLimit: Math.max(1, Math.ceil(durationToSeconds(file.patience.install))) }
+  return { command, timeLimit: Math.max(1, Math.ceil(durationToSeconds(clusterFile.patience.install))) }
 }
 
 function parseSource(source: string): string {
@@ -75,8 +75,8 @@ export const readInstallSecrets = ({
   upgrade,
 }: ClusterFile): Promise<readonly { readonly name: string; readonly value: string }[]> =>
   Promise.all(
-    Object.entries(upgrade.secrets ?? {}).map(async ([name, source]) => ({
+    Object.entries(upgrade.secrets ?? {}).map(async ([name, secretSource]) => ({
       name,
-      value: (await readSecret(`upgrade.secrets.${name}`, source, process.env)).reveal(),
+      value: (await readSecret(`upgrade.secrets.${name}`, secretSource, process.env)).reveal(),
     })),
   )

@@ -19,38 +19,38 @@ const seriesOf = (version: string): string => version.slice(0, version.lastIndex
 const placeOf = (version: string): number => stops.map(seriesOf).indexOf(seriesOf(version))
 
 /** Confluent documents the step from 3.5 to 3.8. Before 3.4.6, a server can't follow 3.5's elections. */
-const isDocumented = (from: string, to: string): boolean =>
-  seriesOf(from) === seriesOf(to) ||
-  (!isOlder(from, '3.4.6') && placeOf(from) >= 0 && placeOf(to) === placeOf(from) + 1) ||
-  (from === '3.5.10' && seriesOf(to) === '3.8')
+const isDocumented = (oldVersion: string, newVersion: string): boolean =>
+  seriesOf(oldVersion) === seriesOf(newVersion) ||
+  (!isOlder(oldVersion, '3.4.6') && placeOf(oldVersion) >= 0 && placeOf(newVersion) === placeOf(oldVersion) + 1) ||
+  (oldVersion === '3.5.10' && seriesOf(newVersion) === '3.8')
 
 /** @throws DcosctlError REFUSED for a downgrade, and for a skip or a new data-loss bug that was not accepted */
-export function checkVersionStep(from: string, to: string, accept: RiskAcceptanceChecker): readonly AcceptedRisk[] {
+export function checkVersionStep(from: string, to: string, acceptRisk: RiskAcceptanceChecker): readonly AcceptedRisk[] {
   if (isOlder(to, from))
     throw refusedError(
       `${to} is older than ${from}.`,
       suggest`to undo an upgrade from an archive:  dcosctl run rollback`,
     )
   const bug = describeNewDataLossBug(from, to)
-  const accepted = bug ? [accept(knownBugRisk, `ZooKeeper ${bug}.`)] : []
+  const accepted = bug ? [acceptRisk(knownBugRisk, `ZooKeeper ${bug}.`)] : []
   if (isDocumented(from, to)) return accepted
   const viaVersions: string[] = []
-  for (let nextStop: string | undefined = from; nextStop && !isDocumented(nextStop, to); ) {
-    const currentStop: string = nextStop
-    nextStop = stops.findLast(
-      stop => isOlder(currentStop, stop) && isOlder(stop, to) && isDocumented(currentStop, stop),
+  for (let nextVersion: string | undefined = from; nextVersion && !isDocumented(nextVersion, to); ) {
+    const currentVersion: string = nextVersion
+    nextVersion = stops.findLast(
+      version => isOlder(currentVersion, version) && isOlder(version, to) && isDocumented(currentVersion, version),
     )
-    if (nextStop) viaVersions.push(nextStop)
+    if (nextVersion) viaVersions.push(nextVersion)
   }
   const suggestions = omitFalse(viaVersions.length > 0 && `upgrade to ${viaVersions.join(', then to ')} first`)
-  return [...accepted, accept('undocumented-path', `${from} to ${to} is not a documented upgrade.`, ...suggestions)]
+  return [...accepted, acceptRisk('undocumented-path', `${from} to ${to} is not a documented upgrade.`, ...suggestions)]
 }
 
 /** What decides which settings a running server needs for another version. */
 export interface ServerFacts {
   readonly version: string
   /** Returns a setting of zoo.cfg, or else its system property. */
-  getSetting(name: string): string | undefined
+  getSetting(settingName: string): string | undefined
   readonly portsOfOthers: readonly number[]
   readonly hasSnapshot: boolean
   /** Also true if its JAAS file can't be read. */
@@ -74,21 +74,21 @@ export interface VersionStepNeeds {
 /** What 3.4 answers by default. From 3.5.3 on, only `srvr` is. */
 const wordsOf34 = 'conf,cons,crst,dump,envi,gtmk,isro,mntr,ruok,srst,srvr,stat,stmk,wchs'
 
-export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionStepNeeds {
-  const { getSetting, foldersWithoutLogback } = facts
-  const reaches = (version: string) => isOlder(facts.version, version) && !isOlder(to, version)
-  const isUnset = (name: string) => getSetting(name) === undefined
-  const isOn = (name: string) => getSetting(name)?.toLowerCase() === 'true'
+export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): VersionStepNeeds {
+  const { getSetting, foldersWithoutLogback } = serverFacts
+  const reaches = (threshold: string) => isOlder(serverFacts.version, threshold) && !isOlder(to, threshold)
+  const isUnset = (settingName: string) => getSetting(settingName) === undefined
+  const isOn = (settingName: string) => getSetting(settingName)?.toLowerCase() === 'true'
 
-  const isAdminPortTaken = !isOlder(to, '3.5.0') && facts.portsOfOthers.includes(8080)
+  const isAdminPortTaken = !isOlder(to, '3.5.0') && serverFacts.portsOfOthers.includes(8080)
   const isAdminUnset = isUnset('admin.enableServer') && isUnset('admin.serverPort')
-  const losesDigestMd5 = facts.mayUseDigestMd5 && ['3.8.5', '3.9.4', '3.9.6'].some(reaches)
+  const losesDigestMd5 = serverFacts.mayUseDigestMd5 && ['3.8.5', '3.9.4', '3.9.6'].some(reaches)
   const losesHostCheck = isOn('sslQuorum') && reaches('3.9.0')
 
-  const settings: readonly (readonly [isNeeded: boolean, line: string, why: string])[] = [
+  const settingRules: readonly (readonly [isNeeded: boolean, line: string, why: string])[] = [
     [
       // An abandoned run may have set it, and then this one removes it.
-      reaches('3.5.0') && (!facts.hasSnapshot || isOn('snapshot.trust.empty')),
+      reaches('3.5.0') && (!serverFacts.hasSnapshot || isOn('snapshot.trust.empty')),
       trustEmptySnapshotLine,
       `${to} does not start from logs without a snapshot; it is removed once there is one`,
     ],
@@ -108,9 +108,9 @@ export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionSte
       losesDigestMd5 ? `${to} would end logins with DIGEST-MD5` : `${to} would not check the others' host names`,
     ],
   ]
-  const neededSettings = settings.filter(([isNeeded]) => isNeeded)
+  const neededSettings = settingRules.filter(([isNeeded]) => isNeeded)
   return {
-    lines: neededSettings.map(([, line]) => line),
+    lines: neededSettings.map(([, settingLine]) => settingLine),
     problems: omitFalse(
       losesDigestMd5 && isOn('fips-mode') && `with fips-mode=true, ${to} does not use DIGEST-MD5; set it to false`,
       reaches('3.6.0') && isOn('multiAddress.enabled') && 'multiAddress.enabled splits the ensemble; set it afterwards',
@@ -125,9 +125,9 @@ export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionSte
         }`,
     ),
     notes: omitFalse(
-      ...neededSettings.map(([, line, reason]) => `${line.split('=')[0]} is set, because ${reason}.`),
+      ...neededSettings.map(([, settingLine, reason]) => `${settingLine.split('=')[0]} is set, because ${reason}.`),
       reaches('3.5.0') &&
-        !facts.hasHeapLimit &&
+        !serverFacts.hasHeapLimit &&
         `The zkServer.sh of ${to} limits the heap to 1000 MB. For more, set ZK_SERVER_HEAP in zookeeper-env.sh first.`,
       reaches('3.8.0') && `${to} reads logback.xml, and ignores log4j.properties.`,
       (reaches('3.8.6') || reaches('3.9.5')) &&
@@ -145,11 +145,11 @@ export function findVersionStepNeeds(facts: ServerFacts, to: string): VersionSte
 export function describeRollbackLimit(from: string, to: string): string {
   if (isOlder(from, '3.5.0') && !isOlder(to, '3.5.0'))
     return `until a client uses what ${from} can't replay: containers, TTL znodes, reconfig, or a create that returns a stat. That can happen as soon as ${to} leads`
-  const limits = omitFalse(
+  const limitClauses = omitFalse(
     isOlder(from, '3.6.0') && !isOlder(to, '3.6.0') && 'you turn on snapshot.compression.method',
     !knowsCreate2InMulti(from) &&
       knowsCreate2InMulti(to) &&
       `a client's multi has a create that returns a stat, which can happen as long as ${to} leads`,
   )
-  return limits.length > 0 ? `until ${limits.join(', or ')}` : 'as long as you keep the old programs'
+  return limitClauses.length > 0 ? `until ${limitClauses.join(', or ')}` : 'as long as you keep the old programs'
 }

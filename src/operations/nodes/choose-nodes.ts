@@ -24,12 +24,12 @@ export async function resolveNodeSelection(
   { names, masters, agents }: NodeSelection,
 ): Promise<readonly NodeName[]> {
   if (agents) assertClusterHasFeature(ctx.file, 'mesos', '--agents')
-  const kind = getClusterKindAdapter(ctx)
-  if (names.length === 0 && !masters && !agents) throw kind.noNodesChosenError()
+  const kindAdapter = getClusterKindAdapter(ctx)
+  if (names.length === 0 && !masters && !agents) throw kindAdapter.noNodesChosenError()
   // Look in the cluster file first: its masters and agents can be reached without a Mesos leader.
   const nodeByAlias = indexConfiguredNodes(ctx)
   const unknownNames = names.filter(name => !nodeByAlias.has(name))
-  for (const name of unknownNames) kind.assertDiscoverable(ctx, name)
+  for (const name of unknownNames) kindAdapter.assertDiscoverable(ctx, name)
   const foundAgents = agents || unknownNames.length > 0 ? await discoverAgents(ctx) : []
   for (const { name, address } of foundAgents) nodeByAlias.set(name, name).set(address, name)
   const namedNodes = names.map(name => {
@@ -42,12 +42,12 @@ export async function resolveNodeSelection(
       ...(isIpv4Address(name) ? [lostAgentHint] : []),
     )
   })
-  const selection = [
+  const selectedNodes = [
     ...namedNodes,
     ...(masters ? listMasterNames(ctx) : []),
     ...(agents ? foundAgents.map(({ name }) => name) : []),
   ]
-  return [...new Set(selection)]
+  return [...new Set(selectedNodes)]
 }
 
 /** Maps the name and the address of each node in the cluster file to its name. */

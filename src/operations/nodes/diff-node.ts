@@ -13,11 +13,11 @@ import { resolveNodeSelection } from './choose-nodes.ts'
 /** @throws DcosctlError REFUSED if there is nothing to compare with, and connection errors */
 export async function reportNodeChanges(
   ctx: ClusterContext,
-  name: string,
+  nodeAlias: string,
   peerName: string | undefined,
 ): Promise<CommandReport<NodeComparison>> {
-  const [node = name, peer] = await resolveNodeSelection(ctx, {
-    names: peerName === undefined ? [name] : [name, peerName],
+  const [node = nodeAlias, peer] = await resolveNodeSelection(ctx, {
+    names: peerName === undefined ? [nodeAlias] : [nodeAlias, peerName],
   })
   if (peerName !== undefined && peer === undefined) throw refusedError(`${node} can't be compared with itself.`)
   const comparison = await (peer === undefined ? findNodeChanges(ctx, node) : compareTwoNodes(ctx, node, peer))

@@ -28,26 +28,26 @@ export const activateAgentHandler = createStateChangeHandler(
 )
 
 function createStateChangeHandler<A extends Change>(
-  call: (mesos: HttpService, action: A) => Promise<void>,
-  isDone: (status: AgentStatus) => boolean,
+  requestChange: (mesos: HttpService, action: A) => Promise<void>,
+  isWantedStatus: (agentStatus: AgentStatus) => boolean,
 ): EngineActionHandler<A, ClusterContext> {
   return {
     async probe({ node, id }, ctx) {
-      const status = await getAgentStanding(await getMesosLeaderClient(ctx), id)
-      if (status === undefined) return { unclear: `${node} is not registered with Mesos (${id})` }
-      return isDone(status) ? 'in-place' : 'absent'
+      const agentStatus = await getAgentStanding(await getMesosLeaderClient(ctx), id)
+      if (agentStatus === undefined) return { unclear: `${node} is not registered with Mesos (${id})` }
+      return isWantedStatus(agentStatus) ? 'in-place' : 'absent'
     },
 
     async perform(action, ctx) {
       const mesos = await getMesosLeaderClient(ctx)
-      await call(mesos, action)
-      const status = await getAgentStanding(mesos, action.id)
-      if (status !== undefined && isDone(status)) return `${action.node} is ${status}`
-      throw new OperationError(`Mesos accepted the request, but ${action.node} is ${status ?? 'not registered'}`)
+      await requestChange(mesos, action)
+      const newStatus = await getAgentStanding(mesos, action.id)
+      if (newStatus !== undefined && isWantedStatus(newStatus)) return `${action.node} is ${newStatus}`
+      throw new OperationError(`Mesos accepted the request, but ${action.node} is ${newStatus ?? 'not registered'}`)
     },
   }
 }
 
 /** Returns the agent's state, or undefined if Mesos doesn't list it. */
-const getAgentStanding = async (mesos: HttpService, agent: string): Promise<AgentStatus | undefined> =>
-  (await fetchRegisteredAgents(mesos)).find(({ id }) => id === agent)?.standing
+const getAgentStanding = async (mesos: HttpService, agentId: string): Promise<AgentStatus | undefined> =>
+  (await fetchRegisteredAgents(mesos)).find(({ id }) => id === agentId)?.standing

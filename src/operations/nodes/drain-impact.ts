@@ -30,11 +30,11 @@ export interface RunningTasksAndApps {
 /** Groups Marathon's tasks by their app or pod, and all others by their framework. */
 export const groupRunningTasks = (
   tasks: readonly MesosTask[],
-  marathon: string | null,
+  marathonFrameworkId: string | null,
 ): ReadonlyMap<string, readonly MesosTask[]> =>
   Map.groupBy(
     tasks.filter(({ hasEnded }) => !hasEnded),
-    ({ id, framework }) => (framework.id === marathon && parseMarathonTaskId(id)?.app) || framework.name,
+    ({ id, framework }) => (framework.id === marathonFrameworkId && parseMarathonTaskId(id)?.app) || framework.name,
   )
 
 export function assessDrainImpact(
@@ -42,16 +42,16 @@ export function assessDrainImpact(
   { tasks, apps, marathon }: RunningTasksAndApps,
 ): readonly DrainImpact[] {
   return [...groupRunningTasks(tasks, marathon)]
-    .flatMap(([name, group]): readonly DrainImpact[] => {
+    .flatMap(([name, groupTasks]): readonly DrainImpact[] => {
       const app = apps.find(({ id }) => id === name)
-      const count = (subset: readonly MesosTask[]) =>
-        new Set(subset.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
+      const countInstances = (taskSubset: readonly MesosTask[]) =>
+        new Set(taskSubset.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
       const on = agents
-        .map(({ name: node, id }) => ({ node, count: count(group.filter(({ agent }) => agent === id)) }))
-        .filter(entry => entry.count > 0)
+        .map(({ name: node, id }) => ({ node, count: countInstances(groupTasks.filter(({ agent }) => agent === id)) }))
+        .filter(placement => placement.count > 0)
       if (on.length === 0) return []
       const { isBound, atLeast = 0 } = readAvailabilityRules(app?.definition)
-      return [{ name, kind: app?.kind ?? 'framework', on, total: count(group), isBound, atLeast }]
+      return [{ name, kind: app?.kind ?? 'framework', on, total: countInstances(groupTasks), isBound, atLeast }]
     })
     .toSorted((a, b) => rankRisk(b) - rankRisk(a) || compareNamesNaturally(a.name, b.name))
 }
@@ -68,17 +68,17 @@ const availabilitySchema = z.object({
   volumes: volumesSchema,
 })
 
-export function readAvailabilityRules(definition: unknown): {
+export function readAvailabilityRules(appDefinition: unknown): {
   readonly isBound: boolean
   readonly atLeast: number | undefined
 } {
-  const parsed = availabilitySchema.safeParse(definition).data
-  const share = (parsed?.upgradeStrategy ?? parsed?.scheduling?.upgrade)?.minimumHealthCapacity ?? 1
-  const instances = parsed?.scaling?.instances ?? parsed?.instances ?? 1
+  const parsed = availabilitySchema.safeParse(appDefinition).data
+  const minimumHealthShare = (parsed?.upgradeStrategy ?? parsed?.scheduling?.upgrade)?.minimumHealthCapacity ?? 1
+  const instanceCount = parsed?.scaling?.instances ?? parsed?.instances ?? 1
   return {
     isBound: [...(parsed?.container?.volumes ?? []), ...(parsed?.volumes ?? [])].some(({ persistent }) => persistent),
     // A `minimumHealthCapacity` of 1 is Marathon's default and no drain can meet it, so treat it as unset.
-    atLeast: share < 1 ? Math.ceil(share * instances) : undefined,
+    atLeast: minimumHealthShare < 1 ? Math.ceil(minimumHealthShare * instanceCount) : undefined,
   }
 }
 
@@ -93,9 +93,9 @@ export function formatDrainImpact(impact: DrainImpact): string {
   const { name, kind, on, total, isBound, atLeast } = impact
   const affectedCount = on.reduce((sum, { count }) => sum + count, 0)
   const noun = kind === 'framework' ? 'task' : 'instance'
-  const nodes = formatShortList(on.map(({ node, count }) => `${count} on ${node}`))
+  const perNodeText = formatShortList(on.map(({ node, count }) => `${count} on ${node}`))
   const countText = total === 1 ? `its only ${noun}` : `${affectedCount} of ${formatCount(total, noun)}`
-  const summary = `${name}: ${countText}${on.length > 1 ? ` (${nodes})` : ''}`
+  const summary = `${name}: ${countText}${on.length > 1 ? ` (${perNodeText})` : ''}`
   if (isBound) return `${summary}. DOWN until you activate the agent: its data is there`
   if (countRemaining(impact) === 0) return `${summary}. DOWN until ${total === 1 ? 'it runs' : 'they run'} elsewhere`
   const remainingText = `${summary}; ${countRemaining(impact)} ${countRemaining(impact) === 1 ? 'keeps' : 'keep'} running`

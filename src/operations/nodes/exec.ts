@@ -44,12 +44,12 @@ export async function execOnNodes(
 }
 
 async function execOn(
-  hosts: HostPool,
+  hostPool: HostPool,
   node: NodeName,
   { command, runAs, timeoutSeconds }: NodeExecRequest,
 ): Promise<NodeExecResult> {
   try {
-    const host = await hosts.host(node)
+    const host = await hostPool.host(node)
     const startedAtMs = performance.now()
     const result = await host.run(execScript, {
       purpose: 'running your command',

@@ -15,24 +15,24 @@ import type { ListedNode } from './listed-node.ts'
  * @throws DcosctlError REFUSED if no master leads with a recovered registry
  */
 export async function listAgents(ctx: ClusterContext): Promise<readonly ListedNode[]> {
-  const [knownAgents, downMachines, lostAgents] = await Promise.all([
+  const [knownAgents, maintenanceAgents, lostAgents] = await Promise.all([
     discoverAgents(ctx),
     findAgentsInMaintenance(ctx),
     findUnreachableAgents(ctx),
   ])
   const listedAgents = await mapParallel(knownAgents, maxParallelNodes, agent => describeRegisteredAgent(ctx, agent))
-  const names = new Map(listedAgents.map(agent => [agent.name, agent]))
-  const add = (agent: ListedNode) => void (names.has(agent.name) || names.set(agent.name, agent))
-  for (const { node, address } of downMachines) add(describeMissingAgent(node, address, 'in maintenance'))
+  const agentByName = new Map(listedAgents.map(agent => [agent.name, agent]))
+  const addIfAbsent = (agent: ListedNode) => void (agentByName.has(agent.name) || agentByName.set(agent.name, agent))
+  for (const { node, address } of maintenanceAgents) addIfAbsent(describeMissingAgent(node, address, 'in maintenance'))
   for (const { id, host } of lostAgents)
-    add(
+    addIfAbsent(
       'node' in host
         ? describeMissingAgent(host.node, host.address, 'unreachable')
         : describeMissingAgent(id, null, 'unreachable'),
     )
   for (const [address, { name }] of Object.entries(ctx.file.nodes))
-    if (name !== undefined) add(describeMissingAgent(name, address, 'not registered'))
-  return [...names.values()].toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+    if (name !== undefined) addIfAbsent(describeMissingAgent(name, address, 'not registered'))
+  return [...agentByName.values()].toSorted((a, b) => compareNamesNaturally(a.name, b.name))
 }
 
 async function describeRegisteredAgent(

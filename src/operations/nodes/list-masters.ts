@@ -11,33 +11,33 @@ import type { NodeName } from '../../plan/types.ts'
 import type { ListedNode } from './listed-node.ts'
 
 export async function listMasters(ctx: ClusterContext): Promise<readonly ListedNode[]> {
-  const marathonAt = tryFetchMarathonLeaderAddress(ctx)
-  return Promise.all(ctx.file.masters.map(master => listMaster(ctx, master, marathonAt)))
+  const marathonLeaderAddress = tryFetchMarathonLeaderAddress(ctx)
+  return Promise.all(ctx.file.masters.map(master => listMaster(ctx, master, marathonLeaderAddress)))
 }
 
 async function listMaster(
   ctx: ClusterContext,
   { name, address }: { readonly name: NodeName; readonly address: string },
-  marathonAt: Promise<string | undefined>,
+  marathonLeaderAddress: Promise<string | undefined>,
 ): Promise<ListedNode> {
-  const [node, zookeeper, mesos] = await Promise.allSettled([
+  const [statusResult, zookeeperResult, mesosResult] = await Promise.allSettled([
     fetchNodeStatus(ctx, name),
     fetchZookeeperState(ctx, name),
     getMasterHealth(ctx, name),
   ])
-  const mode = zookeeper.status === 'fulfilled' ? zookeeper.value.mode : undefined
-  const health = mesos.status === 'fulfilled' ? mesos.value : undefined
-  const leads = listServicesLedByMaster(mode, health?.standing, (await marathonAt) === address)
-  const master = { name, address, role: 'master', leads, used: null } as const
-  if (node.status === 'rejected')
-    return { ...master, version: null, state: 'unreachable', reason: errorMessage(node.reason) }
-  const errors = [zookeeper, mesos].flatMap((result): unknown[] =>
-    result.status === 'rejected' ? [result.reason] : [],
+  const zookeeperMode = zookeeperResult.status === 'fulfilled' ? zookeeperResult.value.mode : undefined
+  const mesosHealth = mesosResult.status === 'fulfilled' ? mesosResult.value : undefined
+  const leads = listServicesLedByMaster(zookeeperMode, mesosHealth?.standing, (await marathonLeaderAddress) === address)
+  const commonFields = { name, address, role: 'master', leads, used: null } as const
+  if (statusResult.status === 'rejected')
+    return { ...commonFields, version: null, state: 'unreachable', reason: errorMessage(statusResult.reason) }
+  const errors = [zookeeperResult, mesosResult].flatMap((serviceResult): unknown[] =>
+    serviceResult.status === 'rejected' ? [serviceResult.reason] : [],
   )
   const problems = errors.map(errorMessage)
-  if (health?.recovered === false) problems.push('its Mesos master has not recovered its registry')
-  const version = node.value.version ?? null
-  if (problems.length === 0) return { ...master, version, state: 'active' }
-  const isUnknown = errors.every(isConnectionFailure) && health?.recovered !== false
-  return { ...master, version, state: isUnknown ? 'unreachable' : 'not active', reason: problems.join('; ') }
+  if (mesosHealth?.recovered === false) problems.push('its Mesos master has not recovered its registry')
+  const version = statusResult.value.version ?? null
+  if (problems.length === 0) return { ...commonFields, version, state: 'active' }
+  const isUnreachable = errors.every(isConnectionFailure) && mesosHealth?.recovered !== false
+  return { ...commonFields, version, state: isUnreachable ? 'unreachable' : 'not active', reason: problems.join('; ') }
 }

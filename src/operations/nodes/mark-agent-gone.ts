@@ -14,10 +14,10 @@ export const markAgentGoneHandler: ActionHandler<'mark-agent-gone'> = {
   },
 
   async perform({ id, host, mayReturn }, ctx) {
-    const verdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
-    if (verdict.kind === 'alive' || (verdict.kind === 'unclear' && !mayReturn))
-      throw new OperationError(`${id} was not marked gone: ${verdict.why}`)
-    if (verdict.kind === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
+    const returnVerdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
+    if (returnVerdict.kind === 'alive' || (returnVerdict.kind === 'unclear' && !mayReturn))
+      throw new OperationError(`${id} was not marked gone: ${returnVerdict.why}`)
+    if (returnVerdict.kind === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
     const { agents } = await fetchAgents(ctx)
     if (agents.some(agent => agent.id === id && isAwaitingReregistration(agent)))
       throw new OperationError(

@@ -18,7 +18,7 @@ export interface NodeJournalEntry extends SystemdJournalEntry {
 export interface MergedJournalListener {
   entries(entries: readonly NodeJournalEntry[]): void
   /** Receives notices for the user, such as an unreadable node or dropped entries. */
-  note(text: string): void
+  note(notice: string): void
 }
 
 type Answer = { readonly node: NodeName } & (SystemdJournalBatch | { readonly error: string })
@@ -32,7 +32,7 @@ export function createMergedJournalReader(
   const failingNodes = new Set<NodeName>()
   let heldEntries: readonly NodeJournalEntry[] = []
 
-  const query = async (node: NodeName): Promise<Answer> => {
+  const readJournal = async (node: NodeName): Promise<Answer> => {
     try {
       return { node, ...(await readNodeJournal(await hosts.host(node), unit, cursorByNode.get(node) ?? '')) }
     } catch (error) {
@@ -41,7 +41,7 @@ export function createMergedJournalReader(
   }
 
   /** Reports once when a node becomes unreadable, and once when it recovers. */
-  const note = (answer: Answer) => {
+  const reportReadStatus = (answer: Answer) => {
     const { node } = answer
     if ('error' in answer) {
       if (!failingNodes.has(node)) listener.note(`The journal of ${node} can't be read: ${answer.error}`)
@@ -64,9 +64,9 @@ export function createMergedJournalReader(
      * one wrong clock would hide all other nodes' entries.
      */
     async read(expectsMore: boolean): Promise<void> {
-      const answers = await mapParallel(nodes, maxParallelNodes, query)
-      for (const answer of answers) note(answer)
-      const batches = answers.flatMap(answer => ('error' in answer ? [] : [answer]))
+      const readResults = await mapParallel(nodes, maxParallelNodes, readJournal)
+      for (const readResult of readResults) reportReadStatus(readResult)
+      const batches = readResults.flatMap(readResult => ('error' in readResult ? [] : [readResult]))
       for (const { node, next } of batches) cursorByNode.set(node, next)
       const newEntries = batches.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
       const cutoff = expectsMore ? Math.min(...batches.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY

@@ -15,10 +15,10 @@ export function formatNodeTables(nodes: readonly ListedNode[], colours: boolean)
   const agents = nodes.filter(({ role }) => role === 'agent')
   const masterRows = masters.map(node => [...commonCells(node), formatServiceNames(node.leads)])
   const agentRows = agents.map(node => [...commonCells(node), ...formatUsageCells(node)])
-  const reasons = masters.flatMap(({ name, reason }) => (reason ? wrapText(`  ${name}: ${reason}`, 80, '  ') : []))
+  const reasonLines = masters.flatMap(({ name, reason }) => (reason ? wrapText(`  ${name}: ${reason}`, 80, '  ') : []))
   return [
     formatTable(['master', 'address', 'DC/OS', 'state', 'leads'], masterRows, [11, 15, 8, 12], colours),
-    ...reasons,
+    ...reasonLines,
     ...(agents.length === 0
       ? []
       : ['', formatTable(['agent', 'address', 'DC/OS', 'state', 'CPU', 'memory', 'disk'], agentRows, widths, colours)]),
@@ -28,4 +28,4 @@ export function formatNodeTables(nodes: readonly ListedNode[], colours: boolean)
 const widths = [15, 15, 8, 14, 5, 6]
 
 const formatUsageCells = ({ used }: ListedNode): readonly string[] =>
-  used ? [used.cpus, used.memory, used.disk].map(share => `${Math.round(share * 100)}%`) : ['', '', '']
+  used ? [used.cpus, used.memory, used.disk].map(usedShare => `${Math.round(usedShare * 100)}%`) : ['', '', '']

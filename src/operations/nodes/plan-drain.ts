@@ -47,20 +47,20 @@ export async function discoverDrainOptions(
 ): Promise<DrainAgentsPlanOptions> {
   const graceSeconds = grace === undefined ? null : parseDurationFlag('grace', grace)
   const { chosen, others } = await selectDrainableAgents(ctx, names)
-  const inactive = chosen.find(({ standing }) => standing === 'not active')
-  if (inactive)
+  const inactiveAgent = chosen.find(({ standing }) => standing === 'not active')
+  if (inactiveAgent)
     throw refusedError(
-      `${inactive.name} is not active, so Mesos can't end its tasks.`,
-      suggestUnitRestart(inactive.name, 'agent'),
+      `${inactiveAgent.name} is not active, so Mesos can't end its tasks.`,
+      suggestUnitRestart(inactiveAgent.name, 'agent'),
     )
-  const [tasks, { frameworkId, apps: baseline }, apps] = await Promise.all([
+  const [tasks, { frameworkId, apps: baselineApps }, apps] = await Promise.all([
     fetchMesosTasks(await getMesosLeaderClient(ctx)),
     discoverMarathon(ctx),
     fetchLiveApps(ctx),
   ])
-  const details = assessDrainImpact(chosen, { tasks, apps, marathon: frameworkId })
-  const movesFrom = (node: string) =>
-    details.filter(({ on, isBound }) => !isBound && on.some(entry => entry.node === node)).map(({ name }) => name)
+  const impacts = assessDrainImpact(chosen, { tasks, apps, marathon: frameworkId })
+  const listMovingApps = (node: string) =>
+    impacts.filter(({ on, isBound }) => !isBound && on.some(entry => entry.node === node)).map(({ name }) => name)
   return {
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
@@ -68,11 +68,11 @@ export async function discoverDrainOptions(
       name,
       address,
       id,
-      apps: baseline.filter(app => movesFrom(name).includes(app.id)),
-      pods: apps.filter(app => app.kind === 'pod' && movesFrom(name).includes(app.id)).map(pod => pod.id),
+      apps: baselineApps.filter(app => listMovingApps(name).includes(app.id)),
+      pods: apps.filter(app => app.kind === 'pod' && listMovingApps(name).includes(app.id)).map(pod => pod.id),
     })),
     frameworkId,
-    endingTasks: details.map(formatDrainImpact),
+    endingTasks: impacts.map(formatDrainImpact),
     hasOthers: others.some(({ standing }) => standing === 'active'),
     grace: graceSeconds,
     reason: reason ?? null,
@@ -84,8 +84,8 @@ export async function discoverDrainOptions(
  * Returns the plan for `node activate`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planNodeActivate(ctx: ClusterContext, names: readonly string[]): Promise<DcosPlan> {
-  const { chosen } = await selectDrainableAgents(ctx, names)
+export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly string[]): Promise<DcosPlan> {
+  const { chosen } = await selectDrainableAgents(ctx, agentNames)
   const drainingAgent = chosen.find(({ standing }) => standing === 'draining')
   if (drainingAgent)
     throw refusedError(
@@ -93,11 +93,11 @@ export async function planNodeActivate(ctx: ClusterContext, names: readonly stri
       suggest`see how far it is:  dcosctl node list`,
     )
   // Find agents that don't answer over SSH, because Mesos takes minutes to notice that a machine is off.
-  const silentNodes = await mapParallel(chosen, maxParallelNodes, async ({ name }) =>
+  const unreachableNodes = await mapParallel(chosen, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [name] : [],
   )
   return buildActivateAgentsPlan({
-    silentAgents: silentNodes.flat(),
+    silentAgents: unreachableNodes.flat(),
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
     agents: chosen.map(({ name, id, standing }) => ({ name, id, standing })),
@@ -110,21 +110,21 @@ export async function planNodeActivate(ctx: ClusterContext, names: readonly stri
  * @throws DcosctlError USAGE, or REFUSED for a master, an agent that Mesos does not list, or a Mesos that is too old
  */
 async function selectDrainableAgents(ctx: ClusterContext, names: readonly string[]) {
-  const nodes = await resolveNodeSelection(ctx, { names })
-  const masters = listMasterNames(ctx)
-  const master = nodes.find(name => masters.includes(name))
-  if (master !== undefined)
+  const selectedNodes = await resolveNodeSelection(ctx, { names })
+  const masterNames = listMasterNames(ctx)
+  const selectedMaster = selectedNodes.find(name => masterNames.includes(name))
+  if (selectedMaster !== undefined)
     throw refusedError(
-      `${master} is a master. Only agents can be drained and activated.`,
+      `${selectedMaster} is a master. Only agents can be drained and activated.`,
       suggest`restart masters one at a time:  dcosctl node restart --masters --reason '…'`,
     )
   const listedAgents = await discoverAgents(ctx)
-  const missingNode = nodes.find(name => !listedAgents.some(agent => agent.name === name))
+  const missingNode = selectedNodes.find(name => !listedAgents.some(agent => agent.name === name))
   if (missingNode !== undefined) {
     await assertNotInMaintenance(ctx, [missingNode])
     throw refusedError(`${missingNode} is not registered with Mesos.`, suggestUnitRestart(missingNode, 'agent'))
   }
-  const chosenAgents = listedAgents.filter(({ name }) => nodes.includes(name))
+  const chosenAgents = listedAgents.filter(({ name }) => selectedNodes.includes(name))
   const leader = await findLeadingMaster(ctx)
   const version = await fetchMesosVersion(createNodeServiceHttpClient(ctx, leader, 'mesos'))
   const outdatedNode = [{ name: leader, version }, ...chosenAgents].find(node =>
@@ -134,5 +134,5 @@ async function selectDrainableAgents(ctx: ClusterContext, names: readonly string
     throw refusedError(
       `${outdatedNode.name} runs Mesos ${outdatedNode.version}. To drain an agent, Mesos has to be ${minDrainMesosVersion} or newer, as in DC/OS 2.0.`,
     )
-  return { chosen: chosenAgents, others: listedAgents.filter(({ name }) => !nodes.includes(name)) }
+  return { chosen: chosenAgents, others: listedAgents.filter(({ name }) => !selectedNodes.includes(name)) }
 }

@@ -41,10 +41,10 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
   const verdict = await assessWhetherLostAgentCanReturn(ctx, id, host)
   if (!agent || verdict.kind === 'alive' || verdict.kind === 'marked-gone')
     throw cannotForgetError(id, verdict, lostAgents)
-  const version = await fetchMesosVersion(await getMesosLeaderClient(ctx))
-  if (isOlderMesosVersion(version, minMarkGoneMesosVersion))
+  const mesosVersion = await fetchMesosVersion(await getMesosLeaderClient(ctx))
+  if (isOlderMesosVersion(mesosVersion, minMarkGoneMesosVersion))
     throw refusedError(
-      `${id} can't be removed: this cluster runs Mesos ${version}, and that needs ${minMarkGoneMesosVersion} or newer, as in DC/OS 1.11.`,
+      `${id} can't be removed: this cluster runs Mesos ${mesosVersion}, and that needs ${minMarkGoneMesosVersion} or newer, as in DC/OS 1.11.`,
       'you can leave it: Mesos forgets unreachable agents after two weeks',
     )
   const accepted = verdict.kind === 'unclear' ? [requireAcceptance(agent, verdict.why, flags)] : []

@@ -57,22 +57,22 @@ export async function planNodeRestart(
   const chosenNodes = new Set(await resolveNodeSelection(ctx, flags))
   const { file } = ctx
   const allMasters = listMasterNames(ctx)
-  const masters = allMasters.filter(name => chosenNodes.has(name))
-  const accepted =
-    masters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, userName)] : []
+  const chosenMasters = allMasters.filter(name => chosenNodes.has(name))
+  const acceptedRisks =
+    chosenMasters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, userName)] : []
   const [leadsByNode, listedAgents, marathon] = await Promise.all([
     findLeadersByMaster(ctx),
     discoverAgents(ctx),
     discoverMarathon(ctx),
   ])
   const agents = listedAgents.filter(({ name }) => chosenNodes.has(name))
-  const inactive = [...chosenNodes].filter(
-    name => !masters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
+  const inactiveNodes = [...chosenNodes].filter(
+    name => !chosenMasters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
   )
-  await assertNoRejectedAgent(ctx, inactive)
-  assertAllRegistered(chosenNodes, [...masters, ...agents.map(({ name }) => name)])
-  const loss = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, userName)
-  const mastersWithLeads = masters.map(name => ({ name, leads: leadsByNode.get(name) ?? [] }))
+  await assertNoRejectedAgent(ctx, inactiveNodes)
+  assertAllRegistered(chosenNodes, [...chosenMasters, ...agents.map(({ name }) => name)])
+  const taskLoss = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, userName)
+  const mastersWithLeads = chosenMasters.map(name => ({ name, leads: leadsByNode.get(name) ?? [] }))
   const plan = buildRollingDcosRestartPlan({
     cluster: file.cluster,
     allMasters,
@@ -84,17 +84,17 @@ export async function planNodeRestart(
     reason,
     limits: { ...file.upgrade.agents, soak: 0 },
     timeouts: getGateTimeouts(file),
-    accepted: [...accepted, ...loss.accepted],
-    tasks: loss.tasks,
+    accepted: [...acceptedRisks, ...taskLoss.accepted],
+    tasks: taskLoss.tasks,
   })
   return addTimeEstimates(plan)
 }
 
 /** Refuses to restart an agent that Mesos rejects, because a restart doesn't help it. @throws DcosctlError REFUSED */
-async function assertNoRejectedAgent(ctx: ClusterContext, inactive: readonly NodeName[]): Promise<void> {
-  await assertNotInMaintenance(ctx, inactive)
-  const [agent] = await findRefusedAgents(ctx, inactive)
-  if (agent) throw refusedError(`${agent.why}.`, agent.remedy)
+async function assertNoRejectedAgent(ctx: ClusterContext, inactiveNodes: readonly NodeName[]): Promise<void> {
+  await assertNotInMaintenance(ctx, inactiveNodes)
+  const [rejectedAgent] = await findRefusedAgents(ctx, inactiveNodes)
+  if (rejectedAgent) throw refusedError(`${rejectedAgent.why}.`, rejectedAgent.remedy)
 }
 
 /**
@@ -130,9 +130,9 @@ export const withVersions = <N extends { readonly name: NodeName }>(ctx: Cluster
  */
 function requireOutageAcceptance(
   { accept, reason }: NodeRestartFlags & { readonly reason: string },
-  userName: string,
+  operatorName: string,
 ): AcceptedRisk {
-  if (accept?.includes(outage)) return { what: outage, by: userName, reason }
+  if (accept?.includes(outage)) return { what: outage, by: operatorName, reason }
   throw refusedError(
     'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',
     suggest`accept the outage:  --accept ${outage}`,
@@ -147,7 +147,7 @@ async function planRestartServiceOnNode(
   ctx: ClusterContext,
   flags: NodeSelection & TaskLossFlags,
   service: NodeService,
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan> {
   const reason = flags.reason ?? 'it hangs'
   const [node, ...otherNodes] = await resolveNodeSelection(ctx, flags)
@@ -164,7 +164,7 @@ async function planRestartServiceOnNode(
     service,
     reason,
     timing: getGateTimeouts(ctx.file).cluster,
-    loss: service === 'agent' ? await planLossOnHungAgent(ctx, node, { ...flags, reason }, userName) : undefined,
+    loss: service === 'agent' ? await planLossOnHungAgent(ctx, node, { ...flags, reason }, operatorName) : undefined,
   })
 }
 

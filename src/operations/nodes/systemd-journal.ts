@@ -51,7 +51,7 @@ const afterCursorFlag = '--after-cursor='
 const sinceClock = (microseconds: string): string => `--since=@${Math.floor(Number(microseconds) / 1e6)}`
 
 /** Returns the `journalctl` argument that starts this many seconds ago. */
-export const buildJournalctlSinceFlag = (seconds: number): string => `--since=-${Math.ceil(seconds)}s`
+export const buildJournalctlSinceFlag = (secondsAgo: number): string => `--since=-${Math.ceil(secondsAgo)}s`
 
 /**
  * Reads a unit's entries, starting at the `journalctl` argument `from`.
@@ -61,13 +61,13 @@ export async function readNodeJournal(host: Host, unit: string, from: string): P
   const variables = { unit, prefix: dcosUnitPrefix, from, limit: maxJournalEntriesPerRead }
   const options = { variables, timeoutMs: readTimeoutMs, maxBytes }
   const output = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { runAs: 'root', ...options })
-  const [clock = '', ...lines] = output.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
+  const [nodeTime = '', ...lines] = output.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
   const entries = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))
   const last = entries.at(-1)
   return {
     entries: entries.map(({ __REALTIME_TIMESTAMP: time, MESSAGE: text }) => ({ time, text })),
-    upTo: timestampSchema.parse(clock),
-    next: last ? `${afterCursorFlag}${last.__CURSOR}` : from.startsWith(afterCursorFlag) ? from : sinceClock(clock),
+    upTo: timestampSchema.parse(nodeTime),
+    next: last ? `${afterCursorFlag}${last.__CURSOR}` : from.startsWith(afterCursorFlag) ? from : sinceClock(nodeTime),
     cut: entries.length === maxJournalEntriesPerRead && !from.startsWith(afterCursorFlag),
   }
 }

@@ -24,7 +24,7 @@ export interface TrustNodeResult {
 export async function trustNodeHostKey(
   ctx: ClusterContext,
   name: string,
-  fingerprints: string | undefined,
+  fingerprintText: string | undefined,
 ): Promise<TrustNodeResult> {
   const [node = name] = name === bootstrapHostName ? [] : await resolveNodeSelection(ctx, { names: [name] })
   const offered = await ctx.hosts.host(node).then(
@@ -37,14 +37,14 @@ export async function trustNodeHostKey(
   )
   if (!offered) return { node, saved: null }
   const instructions = suggest`this on the console of ${node}, or ask whoever installed it:  ${showHostKeysCommand}`
-  if (fingerprints === undefined && !process.stdin.isTTY)
+  if (fingerprintText === undefined && !process.stdin.isTTY)
     throw refusedError(
       `The new key of ${node} has to be compared first.`,
       prefixSuggestion('to see its fingerprints, run ', instructions),
       suggest`then add:  --fingerprint SHA256:…`,
     )
   const known =
-    fingerprints ??
+    fingerprintText ??
     (await promptUser(
       [
         ...wrapWithoutBreakingCommand(prefixSuggestion('Run ', instructions)),

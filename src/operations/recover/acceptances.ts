@@ -38,13 +38,13 @@ export const recoveryRisks: readonly string[] = [
   ...applicationRiskNames,
 ]
 
-export const isRecoveryRisk = (name: string): boolean =>
-  recoveryRisks.includes(name) || name.startsWith(clusterIdPrefix)
+export const isRecoveryRisk = (riskName: string): boolean =>
+  recoveryRisks.includes(riskName) || riskName.startsWith(clusterIdPrefix)
 
 /** Lets dcosctl log in to the empty masters and other cluster ids that the operator has accepted. */
-export function allowAcceptedMachines(ctx: ClusterContext, accepted: readonly AcceptedRisk[]): void {
-  if (isAccepted(accepted, emptyMachineAcceptFlagValue))
-    for (const name of listMasterNames(ctx)) ctx.mayBeEmpty?.add(name)
-  for (const { what } of accepted)
+export function allowAcceptedMachines(ctx: ClusterContext, acceptedRisks: readonly AcceptedRisk[]): void {
+  if (isAccepted(acceptedRisks, emptyMachineAcceptFlagValue))
+    for (const masterName of listMasterNames(ctx)) ctx.mayBeEmpty?.add(masterName)
+  for (const { what } of acceptedRisks)
     if (what.startsWith(clusterIdPrefix)) ctx.temporaryClusterIds?.add(what.slice(clusterIdPrefix.length))
 }

@@ -57,36 +57,36 @@ const stateSchema = z.object({
 /** Reads every byte that the run will need, so that damage shows now. @throws DcosctlError REFUSED, StoreError */
 export async function readBackupData(
   ctx: ClusterContext,
-  backup: Manifest,
+  manifest: Manifest,
   { identity, damaged }: BackupAccess,
 ): Promise<BackupData & { readonly applications: ApplicationZnodeCollector }> {
   const { where } = await ctx.store()
-  const pinIfThere = (kind: ObjectContent['kind']) =>
-    backup.objects.some(object => hasObjectKind(object, kind) && !damaged.has(object.name))
-      ? pinFirstBackupObjectOfKind(where, backup, kind, { identity }).source
+  const pinIfIntact = (objectKind: ObjectContent['kind']) =>
+    manifest.objects.some(object => hasObjectKind(object, objectKind) && !damaged.has(object.name))
+      ? pinFirstBackupObjectOfKind(where, manifest, objectKind, { identity }).source
       : undefined
-  const { source, object } = pinFirstBackupObjectOfKind(where, backup, 'zookeeper-files', { identity })
+  const { source, object } = pinFirstBackupObjectOfKind(where, manifest, 'zookeeper-files', { identity })
   const { content } = object
-  const files = await openZookeeperArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain)
-  const position = { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }
-  const tree = await readExactBackupState(files, position, source)
+  const zookeeperFiles = await openZookeeperArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain)
+  const zxidBounds = { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }
+  const tree = await readExactBackupState(zookeeperFiles, zxidBounds, source)
   const data = await describeZookeeper(tree)
   if (data.clusterId !== ctx.file.cluster.id)
     throw refusedError(
-      `ZooKeeper in ${backup.backup} has the cluster id ${data.clusterId ?? 'none'}, not ${ctx.file.cluster.id}: it had lost its data already.`,
+      `ZooKeeper in ${manifest.backup} has the cluster id ${data.clusterId ?? 'none'}, not ${ctx.file.cluster.id}: it had lost its data already.`,
       suggest`choose an earlier backup:  dcosctl backup list`,
     )
-  const logs = await findBestLogCopy(ctx, backup, { identity })
-  const etcd = pinIfThere('etcd')
-  const iam = pinIfThere('iam-database')
-  const state = pinIfThere('mesos-state')
+  const bestLogCopy = await findBestLogCopy(ctx, manifest, { identity })
+  const etcdSource = pinIfIntact('etcd')
+  const iam = pinIfIntact('iam-database')
+  const mesosStateSource = pinIfIntact('mesos-state')
   if (iam) await summarizeBackedUpIam(ctx, iam)
-  const frameworks = state ? stateSchema.parse(await readBackupJson(ctx, state)).frameworks : []
+  const frameworks = mesosStateSource ? stateSchema.parse(await readBackupJson(ctx, mesosStateSource)).frameworks : []
   return {
     zookeeper: { source, content, data },
     applications: await collectApplicationZnodes(tree.state),
-    logs: { source: logs.source, data: describeLogs(logs.images) },
-    etcd: etcd && { source: etcd, data: describeEtcd(await readEtcdSource(ctx, etcd)) },
+    logs: { source: bestLogCopy.source, data: describeLogs(bestLogCopy.images) },
+    etcd: etcdSource && { source: etcdSource, data: describeEtcd(await readEtcdSource(ctx, etcdSource)) },
     iam,
     tasks: new Set(frameworks.flatMap(({ tasks }) => tasks.map(({ id }) => id))),
   }
@@ -100,10 +100,10 @@ export interface BackedUpMaster extends Pick<MasterArchive, 'files' | 'skipped'>
 /** @throws DcosctlError REFUSED unless all masters in the backup ran the same, known DC/OS */
 export async function readBackedUpMasters(
   ctx: ClusterContext,
-  backup: Manifest,
+  manifest: Manifest,
   { identity, damaged }: BackupAccess,
 ): Promise<{ readonly installation: InstalledDcos; readonly masters: readonly BackedUpMaster[] }> {
-  const pinnedObjects = pinBackupObjectsOfKind((await ctx.store()).where, backup, 'node-files', { identity })
+  const pinnedObjects = pinBackupObjectsOfKind((await ctx.store()).where, manifest, 'node-files', { identity })
   const masters = await Promise.all(
     pinnedObjects
       .filter(({ object }) => !damaged.has(object.name))
@@ -115,12 +115,12 @@ export async function readBackedUpMasters(
       }),
   )
   const installation = masters[0]?.installation
-  const isSame = (candidate: InstalledDcos | undefined) =>
-    candidate?.version === installation?.version && candidate?.packages === installation?.packages
-  if (installation && masters.every(master => isSame(master.installation))) return { installation, masters }
-  const versions = masters.map(master => `${master.node} ${master.installation?.version ?? 'an unknown one'}`)
+  const isSameInstallation = (otherInstallation: InstalledDcos | undefined) =>
+    otherInstallation?.version === installation?.version && otherInstallation?.packages === installation?.packages
+  if (installation && masters.every(master => isSameInstallation(master.installation))) return { installation, masters }
+  const versionTexts = masters.map(master => `${master.node} ${master.installation?.version ?? 'an unknown one'}`)
   throw refusedError(
-    `The masters in ${backup.backup} did not run one known version and configuration: ${formatFullList(versions)}.`,
+    `The masters in ${manifest.backup} did not run one known version and configuration: ${formatFullList(versionTexts)}.`,
     suggest`choose a backup from before or after that upgrade:  dcosctl backup list`,
   )
 }

@@ -25,26 +25,26 @@ const readFilesScript = 'for file; do [ ! -f "$file" ] || head -c 1048576 "$file
  */
 export async function requireNewCertificates(
   ctx: ClusterContext,
-  backedUp: readonly BackedUpMaster[],
+  backedUpMasters: readonly BackedUpMaster[],
   formerAddresses: readonly string[],
 ): Promise<readonly NodeName[]> {
   // A new machine may also have got the old address of another master.
   const old = [...formerAddresses, ...ctx.file.masters.map(({ address }) => address)]
-  const masters = await Promise.all(
+  const masterFindings = await Promise.all(
     ctx.file.masters.map(async ({ name, address }) => {
-      const files = backedUp.find(({ node }) => node === name)?.files ?? []
+      const files = backedUpMasters.find(({ node }) => node === name)?.files ?? []
       // Masters that have only swapped their addresses leave no former one.
       const mayHaveMoved = formerAddresses.length > 0 || !files.some(({ bytes }) => hasCertificateFor(bytes, address))
       const paths = (mayHaveMoved ? files : [])
         .filter(({ bytes }) => old.some(each => hasCertificateFor(bytes, each)) && !hasCertificateFor(bytes, address))
         .map(({ path }) => `/${path}`)
-      const options = { purpose: 'reading its certificates', args: paths, timeoutMs: 30_000 }
-      const lines = paths.length > 0 ? (await runAsRootOnNode(ctx, name, readFilesScript, options)).split('\n') : []
+      const runOptions = { purpose: 'reading its certificates', args: paths, timeoutMs: 30_000 }
+      const lines = paths.length > 0 ? (await runAsRootOnNode(ctx, name, readFilesScript, runOptions)).split('\n') : []
       const missing = paths.filter((_, index) => !hasCertificateFor(Buffer.from(lines[index] ?? '', 'base64'), address))
       return { name, address, paths, missing }
     }),
   )
-  const lacking = masters.filter(({ missing }) => missing.length > 0)
+  const lacking = masterFindings.filter(({ missing }) => missing.length > 0)
   if (lacking.length > 0)
     throw refusedError(
       [
@@ -55,5 +55,5 @@ export async function requireNewCertificates(
       ],
       'issue them, and put them at those paths with their keys and trust stores; the recovery keeps what it finds there',
     )
-  return masters.flatMap(({ name, paths }) => (paths.length > 0 ? [name] : []))
+  return masterFindings.flatMap(({ name, paths }) => (paths.length > 0 ? [name] : []))
 }

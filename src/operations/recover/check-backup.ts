@@ -36,23 +36,23 @@ export async function checkBackupForRecovery(
 ): Promise<CheckedBackup> {
   const { backup } = manifest
   // A backup that can't restore ZooKeeper is of no use to a recovery either.
-  const attempt: RestoreAttempt = {
+  const restoreAttempt: RestoreAttempt = {
     kind: 'zookeeper',
     backup,
     store,
     formatCommand: backupId => shell`dcosctl recover ${backupId} ${toFlags({ 'age-identity': identity })}`,
   }
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
-  const findings = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
-  const damaged = new Set(findings.map(({ object }) => object))
+  const damageFindings = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
+  const damaged = new Set(damageFindings.map(({ object }) => object))
   const missingKind = requiredKinds.find(
-    kind => !used.some(({ name, content }) => content.kind === kind && !damaged.has(name)),
+    requiredKind => !used.some(({ name, content }) => content.kind === requiredKind && !damaged.has(name)),
   )
-  const damage = `Backup ${backup} is damaged: ${findings.map(formatDamagedObject).join(', ')}.`
-  if (missingKind !== undefined || (findings.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
+  const damageText = `Backup ${backup} is damaged: ${damageFindings.map(formatDamagedObject).join(', ')}.`
+  if (missingKind !== undefined || (damageFindings.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
     throw refusedError(
-      findings.length > 0 ? damage : `${backup} contains no ${missingKind}, which a recovery needs.`,
-      ...(await findRestoreAlternatives(ctx, attempt)),
+      damageFindings.length > 0 ? damageText : `${backup} contains no ${missingKind}, which a recovery needs.`,
+      ...(await findRestoreAlternatives(ctx, restoreAttempt)),
       ...(missingKind === undefined
         ? [suggest`or recover without what is damaged:  --accept ${damagedBackupRisk} --reason '…'`]
         : []),
@@ -61,9 +61,9 @@ export async function checkBackupForRecovery(
   return {
     damaged,
     warnings: [
-      ...(findings.length > 0 ? [`${damage} The recovery does without that.`] : []),
-      ...(await checkBackupRestorable(ctx, attempt, manifest)),
+      ...(damageFindings.length > 0 ? [`${damageText} The recovery does without that.`] : []),
+      ...(await checkBackupRestorable(ctx, restoreAttempt, manifest)),
     ],
-    accepted: accepted.filter(({ what }) => what === damagedBackupRisk && findings.length > 0),
+    accepted: accepted.filter(({ what }) => what === damagedBackupRisk && damageFindings.length > 0),
   }
 }

@@ -42,14 +42,14 @@ const maxOpenRequests = 256
 async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<string>> {
   const session = await openZookeeperSession(await buildZookeeperSessionOptions(ctx))
   try {
-    const path = '/marathon/state/instance'
-    const buckets = (await ignoreMissing(session.children(path), error => error instanceof NoNodeError)) ?? []
+    const instancesPath = '/marathon/state/instance'
+    const buckets = (await ignoreMissing(session.children(instancesPath), error => error instanceof NoNodeError)) ?? []
     const listChildren = async (parent: string) => (await session.children(parent)).map(name => `${parent}/${name}`)
-    const instances = (await Promise.all(buckets.map(bucket => listChildren(`${path}/${bucket}`)))).flat()
-    const ids = await mapParallel(instances, maxOpenRequests, async instance =>
-      listTaskIdsOfInstance((await session.get(instance)).data),
+    const instancePaths = (await Promise.all(buckets.map(bucket => listChildren(`${instancesPath}/${bucket}`)))).flat()
+    const taskIdLists = await mapParallel(instancePaths, maxOpenRequests, async instancePath =>
+      listTaskIdsOfInstance((await session.get(instancePath)).data),
     )
-    return new Set(ids.flat())
+    return new Set(taskIdLists.flat())
   } finally {
     await session.close()
   }
@@ -57,10 +57,10 @@ async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<strin
 
 export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async ({ frameworkId }, ctx) => {
   const [allTasks, known] = await Promise.all([getMesosLeaderClient(ctx).then(fetchMesosTasks), fetchKnownTaskIds(ctx)])
-  const tasks = allTasks.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
-  const unknownIds = tasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
+  const marathonTasks = allTasks.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
+  const unknownIds = marathonTasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
   const wanted = 'only tasks that the recovered data knows'
-  if (unknownIds.length === 0) return { well: true, saw: `it knows all ${tasks.length}`, wanted }
+  if (unknownIds.length === 0) return { well: true, saw: `it knows all ${marathonTasks.length}`, wanted }
   const remedy = suggest`let Marathon start and end them:  ${gateOverrideCommandTemplate}`
   return { well: false, saw: `it would end ${formatShortList(unknownIds)}`, wanted, remedy }
 }
@@ -71,9 +71,9 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
     fetchAppStatuses(marathon),
     getMesosLeaderClient(ctx).then(fetchFrameworks),
   ])
-  const ownFramework = frameworks.find(({ id }) => id === info.frameworkId)
+  const marathonFramework = frameworks.find(({ id }) => id === info.frameworkId)
   const duplicates = frameworks.filter(
-    ({ id, name, state }) => name === ownFramework?.name && id !== ownFramework.id && state !== 'removed',
+    ({ id, name, state }) => name === marathonFramework?.name && id !== marathonFramework.id && state !== 'removed',
   )
   const runningCount = apps.reduce((sum, app) => sum + app.tasksRunning, 0)
   // Instances above an app's number were being replaced or scaled down, and don't stay.
@@ -83,7 +83,7 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
     frameworkId !== null &&
       info.frameworkId !== frameworkId &&
       `Marathon's framework id is ${info.frameworkId ?? 'none'}`,
-    ownFramework?.state !== 'registered' && 'Marathon has not registered with Mesos',
+    marathonFramework?.state !== 'registered' && 'Marathon has not registered with Mesos',
     duplicates.length > 0 && `Mesos has another Marathon: ${formatShortList(duplicates.map(({ id }) => id))}`,
     runningCount < expectedCount && `${runningCount} of ${expectedCount} tasks run`,
   )

@@ -34,8 +34,8 @@ export function chooseData<D extends Positioned>(
   copies: readonly DataOnMaster<D>[],
   backupPosition: bigint | undefined,
 ): DataChoice<D> {
-  const failures = copies.flatMap(copy => ('why' in copy ? [`${copy.node} (${copy.why.replace(/\.$/, '')})`] : []))
-  const unreadable = failures.length > 0 ? formatFullList(failures) : undefined
+  const failureTexts = copies.flatMap(copy => ('why' in copy ? [`${copy.node} (${copy.why.replace(/\.$/, '')})`] : []))
+  const unreadable = failureTexts.length > 0 ? formatFullList(failureTexts) : undefined
   const [newest, ...others] = copies
     .flatMap(copy => ('data' in copy && copy.data.position >= (backupPosition ?? 0n) ? [copy] : []))
     .toSorted((a, b) => Number(b.data.position - a.data.position))

@@ -56,7 +56,7 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
   const { backup, installation, accepted } = facts
   const ownMasters = listOwnMasters(facts)
   // Positions go back in a restore. So on a master that has outlived the backup, a lower one may still be newer.
-  const doubtIfBehind = <D extends SizedData>(
+  const distrustIfBehind = <D extends SizedData>(
     { node, zookeeper }: SurveyedMaster,
     copy: DataOnMaster<D> | undefined,
     backupData: SizedData | undefined,
@@ -65,29 +65,29 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
     const isBehind = copy && 'data' in copy && backupData && copy.data.position < backupData.position
     return hasOutlived && isBehind ? { node, why: 'it is behind the backup: it lags, or was restored since' } : copy
   }
-  const choose = <D extends SizedData>(
+  const chooseSource = <D extends SizedData>(
     getCopy: (master: SurveyedMaster) => DataOnMaster<D> | undefined,
     backupData: SizedData | undefined,
   ) =>
     chooseData(
-      ownMasters.flatMap(master => doubtIfBehind(master, getCopy(master), backupData) ?? []),
+      ownMasters.flatMap(master => distrustIfBehind(master, getCopy(master), backupData) ?? []),
       backupData?.position,
     )
-  const isLagging = (logs: SurveyedMaster['logs']) =>
-    logs &&
-    'data' in logs &&
-    logs.data.position < backup.logs.data.position &&
-    onlyLagsBehind(logs.data, backup.logs.data)
-  const choices = {
-    zookeeper: choose(({ zookeeper }) => zookeeper, backup.zookeeper.data),
-    logs: choose(({ logs }) => (isLagging(logs) ? undefined : logs), backup.logs.data),
-    etcd: choose(({ etcd }) => etcd, backup.etcd?.data),
+  const isOnlyLagging = (logsCopy: SurveyedMaster['logs']) =>
+    logsCopy &&
+    'data' in logsCopy &&
+    logsCopy.data.position < backup.logs.data.position &&
+    onlyLagsBehind(logsCopy.data, backup.logs.data)
+  const choiceByKind = {
+    zookeeper: chooseSource(({ zookeeper }) => zookeeper, backup.zookeeper.data),
+    logs: chooseSource(({ logs }) => (isOnlyLagging(logs) ? undefined : logs), backup.logs.data),
+    etcd: chooseSource(({ etcd }) => etcd, backup.etcd?.data),
   }
-  const mismatches = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
-  if (mismatches.length > 0 || (isAccepted(accepted, loseNewerDataRisk) && ownMasters.length > 0)) {
+  const versionMismatches = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
+  if (versionMismatches.length > 0 || (isAccepted(accepted, loseNewerDataRisk) && ownMasters.length > 0)) {
     const description = omitFalse(
-      mismatches.length > 0 &&
-        `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(mismatches)}, and data fits only the version that wrote it.`,
+      versionMismatches.length > 0 &&
+        `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(versionMismatches)}, and data fits only the version that wrote it.`,
       `With the backup, everything since ${backup.startedAt} is lost.`,
     ).join(' ')
     const backupChoice = { from: 'backup', unreadable: undefined } as const
@@ -99,13 +99,13 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
       risks: [{ name: loseNewerDataRisk, description }],
     }
   }
-  const names = { zookeeper: 'ZooKeeper', logs: 'Mesos', etcd: 'etcd' } as const
-  const risks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(kind => {
-    const { from, unreadable } = choices[kind]
-    const description = `The data of ${names[kind]} may be newer than the backup's, but can't be used on ${unreadable}.`
+  const labelByKind = { zookeeper: 'ZooKeeper', logs: 'Mesos', etcd: 'etcd' } as const
+  const risks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(dataKind => {
+    const { from, unreadable } = choiceByKind[dataKind]
+    const description = `The data of ${labelByKind[dataKind]} may be newer than the backup's, but can't be used on ${unreadable}.`
     return from === 'backup' && unreadable !== undefined ? [{ name: loseDamagedDataRisk, description }] : []
   })
-  return { ...choices, goesBack: false, risks }
+  return { ...choiceByKind, goesBack: false, risks }
 }
 
 /** Returns the risk of replacing an IAM database that masters still have, but that does not answer. */
@@ -118,23 +118,23 @@ export function findUsersRisk(facts: RecoveryFacts): readonly Risk[] {
 /** Returns the masters that lack this version, or these packages. */
 export const listMastersToInstall = (
   masters: readonly SurveyedMaster[],
-  target: Pick<InstalledDcos, 'version' | 'packages'>,
+  targetInstallation: Pick<InstalledDcos, 'version' | 'packages'>,
 ): readonly NodeName[] =>
-  masters.flatMap(({ node, status }) => (hasInstalled(status, target) && !status.brokenSwap ? [] : [node]))
+  masters.flatMap(({ node, status }) => (hasInstalled(status, targetInstallation) && !status.brokenSwap ? [] : [node]))
 
 /**
  * Returns the steps that put the masters' own files back. A master with this cluster's data keeps those that it has. It may
  * still lack some, if it was installed by hand and has copied ZooKeeper's data from a survivor.
- * @param withNewCertificates these keep theirs too
+ * @param recertifiedNodes these keep theirs too
  * @throws DcosctlError REFUSED if a master would lack the certificates that the others use
  */
 export function chooseMasterFiles(
   facts: RecoveryFacts,
-  sources: DataSources,
-  withNewCertificates: readonly NodeName[],
+  dataSources: DataSources,
+  recertifiedNodes: readonly NodeName[],
 ): RecoveryOptions['files'] {
-  const keepsFiles = ({ clusterId, status, zookeeper }: SurveyedMaster) =>
-    clusterId === facts.clusterId && status.version !== undefined && zookeeper !== undefined && !sources.goesBack
+  const keepsOwnFiles = ({ clusterId, status, zookeeper }: SurveyedMaster) =>
+    clusterId === facts.clusterId && status.version !== undefined && zookeeper !== undefined && !dataSources.goesBack
   const renamedNodes = facts.backedUpMasters.flatMap(({ node, files }) =>
     files.length > 0 && !facts.masters.some(master => master.node === node) ? [node] : [],
   )
@@ -148,14 +148,14 @@ export function chooseMasterFiles(
   )
   return facts.masters.flatMap(master => {
     const { node } = master
-    const saved = facts.backedUpMasters.find(candidate => candidate.node === node)
+    const saved = facts.backedUpMasters.find(savedMaster => savedMaster.node === node)
     if (!saved && usesTls && master.clusterId !== facts.clusterId)
       throw refusedError(
         `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
         suggest`choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
       )
     if (!saved || saved.files.length === 0) return []
-    const onlyMissing = keepsFiles(master) || withNewCertificates.includes(node)
+    const onlyMissing = keepsOwnFiles(master) || recertifiedNodes.includes(node)
     return [{ do: 'restore-master-files', node, source: saved.source, ...(onlyMissing && { onlyMissing }) } as const]
   })
 }
@@ -174,14 +174,14 @@ export function buildDataSteps(
   const hasEtcd = sources.etcd.from === 'survivors' || backup.etcd !== undefined
   const startsEmpty = [...(keepsIam ? [] : ['iam' as const]), ...(hasEtcd ? [] : ['etcd' as const])]
   // A database forms a new cluster only while ZooKeeper lists no members of it (dcos/dcos register.py, etcd_discovery.py).
-  const leaveOut = startsEmpty.map(name => (name === 'iam' ? '/cockroach' : '/etcd'))
+  const leaveOut = startsEmpty.map(database => (database === 'iam' ? '/cockroach' : '/etcd'))
   const { sample, memberLists } =
     sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : backup.zookeeper.data
-  const isKept = (path: string, roots: readonly string[]) => !roots.some(root => `${path}/`.startsWith(`${root}/`))
-  const keptLists = memberLists.filter(({ path }) => isKept(path, leaveOut))
-  const edits = withCurrentMembers(appEdits, keptLists, facts.addresses)
+  const isPathKept = (path: string, roots: readonly string[]) => !roots.some(root => `${path}/`.startsWith(`${root}/`))
+  const keptMemberLists = memberLists.filter(({ path }) => isPathKept(path, leaveOut))
+  const edits = withCurrentMembers(appEdits, keptMemberLists, facts.addresses)
   const marks = supportsContainerZnodes(backup.zookeeper.content.serverVersion) ? 'containers' : 'none'
-  const survivorAction = (
+  const buildSurvivorAction = (
     kind: RestoredDataKind,
     choice: DataChoice<SizedData>,
   ): ActionOf<'lay-survivor-data'> | undefined =>
@@ -197,9 +197,9 @@ export function buildDataSteps(
           room: choice.data.roomKib,
           ...(kind === 'zookeeper' && { marks, leaveOut, ...(edits && { edits }) }),
         }
-  const zookeeper = survivorAction('zookeeper', sources.zookeeper)
-  const logs = survivorAction('replicated-log', sources.logs)
-  const etcd = survivorAction('etcd', sources.etcd)
+  const zookeeper = buildSurvivorAction('zookeeper', sources.zookeeper)
+  const logs = buildSurvivorAction('replicated-log', sources.logs)
+  const etcd = buildSurvivorAction('etcd', sources.etcd)
   const { source, content, data } = backup.zookeeper
   const positionHex = formatHex(data.position)
   return {
@@ -231,7 +231,7 @@ export function buildDataSteps(
       masters,
       image: zookeeper?.image ?? `${source.sha256}@${positionHex}`,
       // The databases create their znodes again.
-      sample: sample.filter(({ path }) => isKept(path, [...leaveOut, ...(edits?.leaveOut ?? [])])),
+      sample: sample.filter(({ path }) => isPathKept(path, [...leaveOut, ...(edits?.leaveOut ?? [])])),
     },
   }
 }

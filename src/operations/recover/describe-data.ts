@@ -47,17 +47,17 @@ export const describeZookeeper = async ({ zxid, state }: InspectedZookeeperState
 
 export function describeLogs(logs: PreparedLogs): LogsDescription {
   const registry = summarizeRegistryInLogs(logs)
-  const variable = logs.get('replicated_log')?.replica.variables.get(registryVariableName)
-  const bytes = [...logs.values()]
+  const registryVariable = logs.get('replicated_log')?.replica.variables.get(registryVariableName)
+  const totalBytes = [...logs.values()]
     .flatMap(({ files }) => [...files.values()])
-    .reduce((sum, file) => sum + file.length, 0)
+    .reduce((sum, fileBytes) => sum + fileBytes.length, 0)
   return {
     position: BigInt(getRegistryLogEnd(logs)),
-    roomKib: Math.ceil(bytes / 1024) + spareKib,
+    roomKib: Math.ceil(totalBytes / 1024) + spareKib,
     agents: registry?.agents ?? [],
     outOfService: registry ? listAgentsOutOfService(registry) : [],
     registry,
-    leaderId: variable && readRegistryLeaderId(variable),
+    leaderId: registryVariable && readRegistryLeaderId(registryVariable),
   }
 }
 
@@ -88,15 +88,15 @@ export interface ZookeeperTreeSummary {
 const uuid = '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}'
 
 /** Returns the instance's UUID in the id of a Marathon task. It is the last one, since app ids come first. */
-export const getInstanceUuid = (id: string): string => id.match(new RegExp(uuid, 'g'))?.at(-1) ?? id
+export const getInstanceUuid = (taskId: string): string => taskId.match(new RegExp(uuid, 'g'))?.at(-1) ?? taskId
 
 /**
  * Returns the ids of the tasks in an instance's JSON. Marathon ends every other task, also a later one of the same
  * instance (mesosphere/marathon TaskStatusUpdateProcessorImpl.scala).
  */
-export const listTaskIdsOfInstance = (data: Uint8Array): readonly string[] =>
+export const listTaskIdsOfInstance = (instanceJson: Uint8Array): readonly string[] =>
   [
-    ...Buffer.from(data)
+    ...Buffer.from(instanceJson)
       .toString('utf8')
       .matchAll(/"taskId":"([^"]*)"/g),
   ].map(([, id = '']) => id)
@@ -109,16 +109,16 @@ export async function summarizeZookeeperTree(tree: Pick<DataTree, 'parentsFirst'
   let marathonFrameworkId: string | undefined
   const apps: string[] = []
   const tasks = new Set<string>()
-  for await (const batch of tree.parentsFirst()) {
-    for (const [key, { data }] of batch) {
+  for await (const znodeBatch of tree.parentsFirst()) {
+    for (const [znodeKey, { data }] of znodeBatch) {
       // Marathon deletes an item by emptying its znode, whose children are its old versions.
       if (!data?.length) continue
-      if (key === '/cluster-id') clusterId = Buffer.from(data).toString('utf8').trim()
-      const [, category, id = ''] = marathonItem.exec(key) ?? []
-      if (category === 'apps' || category === 'pods')
-        apps.push(`/${znodeKeyToPath(id).replaceAll('_', '/').replace(/^\//, '')}`)
-      if (category === 'instance') for (const task of listTaskIdsOfInstance(data)) tasks.add(task)
-      if (category === 'framework-id')
+      if (znodeKey === '/cluster-id') clusterId = Buffer.from(data).toString('utf8').trim()
+      const [, marathonCategory, marathonItemId = ''] = marathonItem.exec(znodeKey) ?? []
+      if (marathonCategory === 'apps' || marathonCategory === 'pods')
+        apps.push(`/${znodeKeyToPath(marathonItemId).replaceAll('_', '/').replace(/^\//, '')}`)
+      if (marathonCategory === 'instance') for (const taskId of listTaskIdsOfInstance(data)) tasks.add(taskId)
+      if (marathonCategory === 'framework-id')
         marathonFrameworkId = new RegExp(`${uuid}-\\d+`).exec(Buffer.from(data).toString('latin1'))?.[0]
     }
   }

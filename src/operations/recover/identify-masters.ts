@@ -18,13 +18,13 @@ interface FailedLogin {
 }
 
 async function listFailedLogins(ctx: ClusterContext): Promise<readonly FailedLogin[]> {
-  const logins = listMasterNames(ctx).map(node =>
+  const loginAttempts = listMasterNames(ctx).map(node =>
     ctx.hosts.host(node).then(
       () => [],
       (error: unknown) => [{ node, error }],
     ),
   )
-  return (await Promise.all(logins)).flat()
+  return (await Promise.all(loginAttempts)).flat()
 }
 
 /**
@@ -36,14 +36,14 @@ export async function trustNewMasterHostKeys(
   ctx: ClusterContext,
   fingerprints: readonly string[],
 ): Promise<readonly TrustNodeResult[]> {
-  const changedNodes = (await listFailedLogins(ctx)).filter(hasNewHostKey).map(({ node }) => node)
-  if (changedNodes.length > 0 && fingerprints.length === 0 && !process.stdin.isTTY)
-    throw newHostKeysError(changedNodes, suggest`then add one flag for each:  --fingerprint SHA256:…`).withMissingFlags(
-      ...changedNodes.map(node => ({ name: 'fingerprint', value: 'SHA256:…', question: `The fingerprint of ${node}` })),
+  const newKeyNodes = (await listFailedLogins(ctx)).filter(hasNewHostKey).map(({ node }) => node)
+  if (newKeyNodes.length > 0 && fingerprints.length === 0 && !process.stdin.isTTY)
+    throw newHostKeysError(newKeyNodes, suggest`then add one flag for each:  --fingerprint SHA256:…`).withMissingFlags(
+      ...newKeyNodes.map(node => ({ name: 'fingerprint', value: 'SHA256:…', question: `The fingerprint of ${node}` })),
     )
   const results: TrustNodeResult[] = []
   const fingerprintText = fingerprints.length > 0 ? fingerprints.join(' ') : undefined
-  for (const node of changedNodes) results.push(await trustNodeHostKey(ctx, node, fingerprintText))
+  for (const node of newKeyNodes) results.push(await trustNodeHostKey(ctx, node, fingerprintText))
   return results
 }
 
@@ -60,14 +60,14 @@ const newHostKeysError = (nodes: readonly NodeName[], ...suggestions: readonly S
  * Logs in to every master, and names all that the operator has to accept first.
  * @throws DcosctlError REFUSED
  */
-export async function requireAllMasters(ctx: ClusterContext, accepted: readonly AcceptedRisk[]): Promise<void> {
+export async function requireAllMasters(ctx: ClusterContext, acceptedRisks: readonly AcceptedRisk[]): Promise<void> {
   const failedLogins = await listFailedLogins(ctx)
-  const changedNodes = failedLogins.filter(hasNewHostKey).map(({ node }) => node)
-  if (changedNodes.length > 0)
+  const newKeyNodes = failedLogins.filter(hasNewHostKey).map(({ node }) => node)
+  if (newKeyNodes.length > 0)
     throw newHostKeysError(
-      changedNodes,
+      newKeyNodes,
       '--plan saves nothing; leave it out, and you are asked for them before you see the plan',
-      suggest`or write any new addresses into the cluster file, and save each key first:  dcosctl node trust ${changedNodes.slice(0, 1)}`,
+      suggest`or write any new addresses into the cluster file, and save each key first:  dcosctl node trust ${newKeyNodes.slice(0, 1)}`,
     )
   const [otherFailure] = failedLogins.filter(
     ({ error }) => !(error instanceof EmptyMasterError || error instanceof OtherClusterIdError),
@@ -88,7 +88,7 @@ export async function requireAllMasters(ctx: ClusterContext, accepted: readonly 
     isEmpty: error instanceof EmptyMasterError,
     otherId: error instanceof OtherClusterIdError ? error.clusterId : undefined,
   }))
-  requireAccepted(listIdentityRisks(identities, ctx.file.cluster.id), accepted)
+  requireAccepted(listIdentityRisks(identities, ctx.file.cluster.id), acceptedRisks)
   if (failedLogins[0]) throw failedLogins[0].error
 }
 
@@ -99,18 +99,18 @@ interface MasterIdentity {
 }
 
 export function listIdentityRisks(masters: readonly MasterIdentity[], clusterId: string): readonly Risk[] {
-  const subject = (group: readonly MasterIdentity[]) =>
-    `${formatFullList(group.map(({ node }) => node))} ${group.length === 1 ? 'has' : 'have'}`
+  const formatSubject = (masterGroup: readonly MasterIdentity[]) =>
+    `${formatFullList(masterGroup.map(({ node }) => node))} ${masterGroup.length === 1 ? 'has' : 'have'}`
   const emptyMasters = masters.filter(({ isEmpty }) => isEmpty)
   const risks: Risk[] = []
   if (emptyMasters.length > 0) {
-    const description = `${subject(emptyMasters)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
+    const description = `${formatSubject(emptyMasters)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
     risks.push({ name: emptyMachineAcceptFlagValue, description })
   }
-  for (const [id, group] of Map.groupBy(masters, ({ otherId }) => otherId)) {
-    if (id === undefined) continue
-    const description = `${subject(group)} the cluster id ${id}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
-    risks.push({ name: getClusterIdRisk(id), description })
+  for (const [otherClusterId, masterGroup] of Map.groupBy(masters, ({ otherId }) => otherId)) {
+    if (otherClusterId === undefined) continue
+    const description = `${formatSubject(masterGroup)} the cluster id ${otherClusterId}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
+    risks.push({ name: getClusterIdRisk(otherClusterId), description })
   }
   return risks
 }

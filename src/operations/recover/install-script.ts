@@ -40,32 +40,32 @@ export async function pinInstallScript(
     throw givenUrl === undefined
       ? refusedError(`${backup.backup} does not say from which web server its masters were installed.`, ...suggestions)
       : usageError(`${redactUrl(url)} is not an http or https URL.`)
-  const onAnyMaster = <T>(query: (host: Host) => Promise<T>) =>
-    queryNodesUntilOneAnswers(listMasterNames(ctx), async node => query(await ctx.hosts.host(node)))
-  const download = (fileUrl: string) => onAnyMaster(host => fetchScriptViaNode(host, fileUrl))
+  const queryAnyMaster = <T>(queryHost: (host: Host) => Promise<T>) =>
+    queryNodesUntilOneAnswers(listMasterNames(ctx), async node => queryHost(await ctx.hosts.host(node)))
+  const download = (fileUrl: string) => queryAnyMaster(host => fetchScriptViaNode(host, fileUrl))
   const refuse = (error: unknown): never => {
     throw refusedError(
       `The masters can't get the installer of DC/OS ${version}: ${errorMessage(error).replace(/\.$/, '')}.`,
       ...suggestions,
     )
   }
-  const text = await download(url).catch(refuse)
-  const scriptCommit = parseInstallScriptCommit(text)
+  const scriptText = await download(url).catch(refuse)
+  const scriptCommit = parseInstallScriptCommit(scriptText)
   const shown = redactUrl(url)
   if (scriptCommit === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...suggestions)
   if (scriptCommit !== commit)
     throw refusedError(`${shown} does not install DC/OS ${version}, which the backup was taken from.`, ...suggestions)
-  const script = { url, sha256: sha256Hex(text) }
-  if (packages === undefined && !newMasterList) return { ...script, packages }
-  const served = await listInstallerPackages(text, url, download).catch(refuse)
+  const pinnedScript = { url, sha256: sha256Hex(scriptText) }
+  if (packages === undefined && !newMasterList) return { ...pinnedScript, packages }
+  const served = await listInstallerPackages(scriptText, url, download).catch(refuse)
   if (newMasterList) {
     if (!settings)
       throw refusedError(
         `${backup.backup} lacks the masters' config.yaml, so an installer with a new master_list can't be checked.`,
         'give the new machines the old addresses',
       )
-    const installer = await onAnyMaster(host => fetchInstallerSettings(host, served)).catch(refuse)
-    const changed = listUnwantedChanges(settings, installer, newMasterList)
+    const installerSettings = await queryAnyMaster(host => fetchInstallerSettings(host, served)).catch(refuse)
+    const changed = listUnwantedChanges(settings, installerSettings, newMasterList)
     if (changed.length > 0)
       throw refusedError(
         `${shown} must have the new master_list, and otherwise the backup's settings. It has a wrong ${formatShortList(changed)}.`,
@@ -77,17 +77,17 @@ export async function pinInstallScript(
       `${shown} installs another configuration than the backup's masters ran: it was generated for another cluster, or from another config.yaml.`,
       ...suggestions,
     )
-  return { ...script, packages: hashPackageIds(served.ids) }
+  return { ...pinnedScript, packages: hashPackageIds(served.ids) }
 }
 
 function buildBootstrapSuggestions({ backup, objects, encryption }: Manifest, version: string): readonly Suggestion[] {
   const extractCommand = shell`dcosctl backup extract ${backup}`
-  const identity = encryption === 'none' ? [] : shell`--age-identity FILE`
+  const identityFlag = encryption === 'none' ? [] : shell`--age-identity FILE`
   return [
     suggest`if the right dcos_install.sh is served elsewhere, add:  --script-url URL`,
     objects.some(object => hasObjectKind(object, 'bootstrap-genconf'))
-      ? suggest`if the bootstrap host is lost, get its folder back, and copy it to a new one:  ${extractCommand} genconf --to FOLDER ${identity}`
-      : suggest`if the bootstrap host is lost, write a new genconf/config.yaml from user.config.full.yaml:  ${extractCommand} nodes --to FOLDER ${identity}`,
+      ? suggest`if the bootstrap host is lost, get its folder back, and copy it to a new one:  ${extractCommand} genconf --to FOLDER ${identityFlag}`
+      : suggest`if the bootstrap host is lost, write a new genconf/config.yaml from user.config.full.yaml:  ${extractCommand} nodes --to FOLDER ${identityFlag}`,
     suggest`beside that genconf, run the installer of DC/OS ${version}, and serve genconf/serve:  sudo bash dcos_generate_config.sh`,
   ]
 }

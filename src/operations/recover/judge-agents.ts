@@ -16,16 +16,16 @@ import { getInstanceUuid, type ZookeeperTreeSummary } from './describe-data.ts'
 import type { AgentTask, SurveyedAgent, SurveyedMaster } from './survey.ts'
 
 /** @throws DcosctlError REFUSED if an agent runs a newer DC/OS than the masters will */
-export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], version: string): void {
-  const upgradedAgents = agents.flatMap(({ node, installation }) =>
-    installation?.version !== undefined && isOlderMesosVersion(version, installation.version)
+export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], backupVersion: string): void {
+  const upgradedAgentLabels = agents.flatMap(({ node, installation }) =>
+    installation?.version !== undefined && isOlderMesosVersion(backupVersion, installation.version)
       ? [`${node} (${installation.version})`]
       : [],
   )
-  if (upgradedAgents.length === 0) return
+  if (upgradedAgentLabels.length === 0) return
   throw refusedError(
     [
-      `The backup is of DC/OS ${version}, and these agents are upgraded already: ${formatShortList(upgradedAgents)}.`,
+      `The backup is of DC/OS ${backupVersion}, and these agents are upgraded already: ${formatShortList(upgradedAgentLabels)}.`,
       'Agents must not be newer than their masters, and they have no way back that keeps their tasks.',
     ],
     suggest`if the masters still work, go forward:  dcosctl upgrade --plan`,
@@ -44,31 +44,31 @@ export function refuseOtherCluster(
   ourAddresses: ReadonlySet<string>,
   ourClusterId: string,
 ): void {
-  const withOurId = new Set(
+  const addressesWithOurId = new Set(
     agents.flatMap(({ address, installation }) => (installation?.clusterId === ourClusterId ? [address] : [])),
   )
-  const check = 'check the addresses of the masters in the cluster file'
+  const addressHint = 'check the addresses of the masters in the cluster file'
   for (const { node, clusterId = 'unknown', zookeeper, logs } of otherMasters) {
-    const subject = `${node}, with the cluster id ${clusterId},`
+    const masterText = `${node}, with the cluster id ${clusterId},`
     if (zookeeper && 'why' in zookeeper)
       throw refusedError(
-        `${subject} has ZooKeeper data that can't be read, and may be another cluster's: ${zookeeper.why}.`,
-        check,
+        `${masterText} has ZooKeeper data that can't be read, and may be another cluster's: ${zookeeper.why}.`,
+        addressHint,
         `if it is not, move ${zookeeperDataLocation.root} on ${node} away`,
       )
     const apps = zookeeper?.data.apps ?? []
     if (apps.length > 0)
       throw refusedError(
-        `${subject} holds apps of another cluster: ${formatShortList(apps)}.`,
-        check,
+        `${masterText} holds apps of another cluster: ${formatShortList(apps)}.`,
+        addressHint,
         'if you deployed them after the loss, delete them in that Marathon first',
       )
     const agentHosts = logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []
-    const foreignHosts = agentHosts.filter(address => !ourAddresses.has(address) && !withOurId.has(address))
+    const foreignHosts = agentHosts.filter(address => !ourAddresses.has(address) && !addressesWithOurId.has(address))
     if (foreignHosts.length > 0)
       throw refusedError(
-        `${subject} holds agents of another cluster: ${formatShortList(foreignHosts)}.`,
-        check,
+        `${masterText} holds agents of another cluster: ${formatShortList(foreignHosts)}.`,
+        addressHint,
         'if they are yours, name them under `nodes` in the cluster file',
       )
   }
@@ -99,33 +99,33 @@ export function judgeTasks(
     const agent = { hostname: address, id: 'id' in mesos ? mesos.id : undefined }
     return outOfService.find(other => isSameAgent(agent, other))?.reason
   })
-  const losses = [...agentsByCause].flatMap(([cause, group]) => {
-    const names = group.map(({ node }) => node)
-    return cause ? [describeAgentsOutOfService(cause, names)] : []
+  const outOfServiceNotes = [...agentsByCause].flatMap(([cause, agentGroup]) => {
+    const agentNames = agentGroup.map(({ node }) => node)
+    return cause ? [describeAgentsOutOfService(cause, agentNames)] : []
   })
   const tasks = (agentsByCause.get(undefined) ?? []).flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
   const isOfMarathon = ({ framework }: AgentTask) => framework.id === zookeeper.marathonFrameworkId
-  const isKnown = (task: AgentTask) =>
+  const isTaskKnown = (task: AgentTask) =>
     isOfMarathon(task) ? zookeeper.tasks.has(task.id) : (inBackup?.has(task.id) ?? true)
-  const keptTasks = tasks.filter(isKnown)
-  const newerTasks = tasks.filter(task => !isKnown(task))
-  const silentNodes = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
-  const frameworks = formatFullList([...new Set(newerTasks.map(({ framework }) => framework.name))])
+  const keptTasks = tasks.filter(isTaskKnown)
+  const newerTasks = tasks.filter(task => !isTaskKnown(task))
+  const unreachableNodes = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
+  const frameworksText = formatFullList([...new Set(newerTasks.map(({ framework }) => framework.name))])
   const lossNotes = omitFalse(
     newerTasks.length > 0 &&
-      `The recovered data does not know ${formatCount(newerTasks.length, 'task')} of ${frameworks}: ${formatShortList(newerTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
-    silentNodes.length > 0 &&
+      `The recovered data does not know ${formatCount(newerTasks.length, 'task')} of ${frameworksText}: ${formatShortList(newerTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
+    unreachableNodes.length > 0 &&
       inBackup !== undefined &&
-      `${formatShortList(silentNodes)} can't be asked. Tasks that have started there since the backup may be ended.`,
+      `${formatShortList(unreachableNodes)} can't be asked. Tasks that have started there since the backup may be ended.`,
   )
   return {
     keptInstances: new Set(keptTasks.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
     lines: [
       `Tasks that keep running: ${keptTasks.length}. Marathon replaces any of its tasks that ended during the outage.`,
-      ...[...losses, ...lossNotes].map(lossNote),
+      ...[...outOfServiceNotes, ...lossNotes].map(lossNote),
     ],
     risks: [
-      ...losses.map(description => ({ name: taskLossRisk, description })),
+      ...outOfServiceNotes.map(description => ({ name: taskLossRisk, description })),
       ...lossNotes.map(description => ({ name: endNewerTasksRisk, description })),
     ],
   }

@@ -33,18 +33,18 @@ async function getCopyScript(
 ): Promise<{ readonly location: ServiceDataLocation; readonly script: string }> {
   // With root as the owner, a script runs as whoever can write to the folder. That works for an old disk in a new
   // machine, too, which has neither the unit nor its user.
-  const asWriter = (location: ServiceDataLocation, script: string) => ({
+  const asFolderWriter = (location: ServiceDataLocation, script: string) => ({
     location: { ...location, owner: 'root' },
     script,
   })
   if (kind === 'zookeeper')
-    return asWriter(
+    return asFolderWriter(
       zookeeperDataLocation,
       withVariables(zookeeperCopyScript, { root: zookeeperDataLocation.root, anyEpoch: 'yes' }),
     )
-  if (kind === 'etcd') return asWriter(etcdDataLocation, withVariables('cat "$file"', { file: etcdDatabaseFile }))
-  const location = await findMesosMasterDataLocation(ctx, node)
-  return asWriter(location, buildLogCopyScript({ root: location.root, timeoutSeconds: 600 }))
+  if (kind === 'etcd') return asFolderWriter(etcdDataLocation, withVariables('cat "$file"', { file: etcdDatabaseFile }))
+  const mesosLocation = await findMesosMasterDataLocation(ctx, node)
+  return asFolderWriter(mesosLocation, buildLogCopyScript({ root: mesosLocation.root, timeoutSeconds: 600 }))
 }
 
 /** Streams a master's data: a tar of ZooKeeper's files or of the replicated logs, or etcd's database. */
@@ -58,7 +58,7 @@ export async function* streamMasterData(
   yield* await host.stream(script, { purpose: 'reading its data', runAs: location, idleTimeoutMs })
 }
 
-const getSavedDataFolder = (run: string): string => `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/saved`
+const getSavedDataFolder = (runId: string): string => `${dcosctlDataDirOnNode}/${escapeUnitName(runId)}/saved`
 
 const savedFileNames: { readonly [W in RestoredDataKind]: string } = {
   zookeeper: 'zookeeper.tar',
@@ -71,9 +71,9 @@ export async function* streamSavedData(
   ctx: ClusterContext,
   node: NodeName,
   kind: RestoredDataKind,
-  run: string,
+  runId: string,
 ): AsyncGenerator<Uint8Array> {
-  const args = [`${getSavedDataFolder(run)}/${savedFileNames[kind]}`]
+  const args = [`${getSavedDataFolder(runId)}/${savedFileNames[kind]}`]
   const host = await ctx.hosts.host(node)
   yield* await host.stream('cat "$1"', { purpose: 'reading its saved data', runAs: 'root', args, idleTimeoutMs })
 }
@@ -81,7 +81,7 @@ export async function* streamSavedData(
 async function buildSaveScript(
   { node, kinds }: ActionOf<'save-master-data'>,
   ctx: ClusterContext,
-  run: string,
+  runId: string,
 ): Promise<string> {
   const buildCopyScript = async (kind: RestoredDataKind) => {
     if (!kinds.includes(kind)) return ''
@@ -89,7 +89,7 @@ async function buildSaveScript(
     return wrapScriptAsUser(location, script)
   }
   return withVariables(readScript(import.meta, 'scripts/save-data.sh'), {
-    saved: getSavedDataFolder(run),
+    saved: getSavedDataFolder(runId),
     zookeeperScript: await buildCopyScript('zookeeper'),
     logsScript: await buildCopyScript('replicated-log'),
     etcdScript: await buildCopyScript('etcd'),
@@ -104,12 +104,12 @@ export const saveMasterDataHandler: ActionHandler<'save-master-data'> = createNo
  */
 async function readUnstartedTree(files: ZookeeperDataFiles): Promise<InspectedZookeeperState | undefined> {
   const { snapshots, logs } = parseDataFileNames(files.names)
-  const zxid = snapshots.at(-1)?.zxid
-  if (logs.length > 0 || zxid === undefined || zxid % 2n ** 32n !== 0n) return undefined
-  const tree = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: zxid })
+  const snapshotZxid = snapshots.at(-1)?.zxid
+  if (logs.length > 0 || snapshotZxid === undefined || snapshotZxid % 2n ** 32n !== 0n) return undefined
+  const tree = await rebuildAndVerifyZookeeperTree(files, { fuzzEnd: snapshotZxid })
   if (tree.claim !== 'exact') return undefined
-  for await (const batch of tree.state.parentsFirst())
-    if (batch.some(([path, { czxid }]) => path === dcosctlZnodePath && czxid === zxid)) return tree
+  for await (const znodeBatch of tree.state.parentsFirst())
+    if (znodeBatch.some(([path, { czxid }]) => path === dcosctlZnodePath && czxid === snapshotZxid)) return tree
   return undefined
 }
 
@@ -120,5 +120,5 @@ export async function readExactTree(files: ZookeeperDataFiles): Promise<Inspecte
   throw new OperationError(tree.claim === 'none' ? tree.reason : `its files are damaged after ${formatHex(tree.zxid)}`)
 }
 
-export const readEtcdDatabase = (bytes: AsyncIterable<Uint8Array>): Promise<Buffer> =>
-  readStreamToBuffer(bytes, maxEtcdSnapshotBytes)
+export const readEtcdDatabase = (chunks: AsyncIterable<Uint8Array>): Promise<Buffer> =>
+  readStreamToBuffer(chunks, maxEtcdSnapshotBytes)

@@ -8,10 +8,10 @@ import { buildRestoreFileScript } from './restore-master-files.ts'
 
 /** Returns undefined if the file can't be read, or can't be a list of this cluster's masters. */
 export async function fetchMasterList(ctx: ClusterContext, agent: NodeName): Promise<readonly string[] | undefined> {
-  const options = { purpose: 'reading the list of masters', args: [masterListFile], timeoutMs: 30_000 }
+  const runOptions = { purpose: 'reading the list of masters', args: [masterListFile], timeoutMs: 30_000 }
   try {
-    const text = await runAsRootOnNode(ctx, agent, 'head -c 4096 "$1"', options)
-    return z.array(z.ipv4()).max(ctx.file.masters.length).parse(JSON.parse(text))
+    const listJson = await runAsRootOnNode(ctx, agent, 'head -c 4096 "$1"', runOptions)
+    return z.array(z.ipv4()).max(ctx.file.masters.length).parse(JSON.parse(listJson))
   } catch {
     return undefined
   }

@@ -26,23 +26,23 @@ export function addKnownNeeds(
   refusal: DcosctlError,
   { backup, hasAgeKey, accepted, confirmWith }: KnownNeeds,
 ): DcosctlError {
-  const asksFor = (flag: string): boolean => refusal.missingFlags.some(({ name }) => name === flag)
-  const refusals: DcosctlError[] = []
-  if (asksFor('fingerprint') && !isAccepted(accepted, newMachineRisk.name))
-    refusals.push(risksNotAcceptedError([newMachineRisk], accepted))
-  if (backup && backup.encryption !== 'none' && !hasAgeKey && !asksFor('age-identity'))
-    refusals.push(missingAgeKeyError(backup.backup))
-  const confirmation: MissingFlag[] =
-    confirmWith === undefined || asksFor('confirm') ? [] : [{ name: 'confirm', value: confirmWith }]
-  const merged = mergeRefusals(refusal, ...refusals)
-  return merged.withMissingFlags(...merged.missingFlags, ...confirmation)
+  const asksForFlag = (flagName: string): boolean => refusal.missingFlags.some(({ name }) => name === flagName)
+  const extraRefusals: DcosctlError[] = []
+  if (asksForFlag('fingerprint') && !isAccepted(accepted, newMachineRisk.name))
+    extraRefusals.push(risksNotAcceptedError([newMachineRisk], accepted))
+  if (backup && backup.encryption !== 'none' && !hasAgeKey && !asksForFlag('age-identity'))
+    extraRefusals.push(missingAgeKeyError(backup.backup))
+  const confirmFlags: MissingFlag[] =
+    confirmWith === undefined || asksForFlag('confirm') ? [] : [{ name: 'confirm', value: confirmWith }]
+  const mergedRefusal = mergeRefusals(refusal, ...extraRefusals)
+  return mergedRefusal.withMissingFlags(...mergedRefusal.missingFlags, ...confirmFlags)
 }
 
 /** Returns the results of two checks. If both refuse, it throws one refusal for both. */
-export async function bothOrRefuseOnce<A, B>(first: () => Promise<A>, second: () => Promise<B>): Promise<[A, B]> {
-  const firstResult = await first().catch(async (error: unknown) => {
-    const laterError: unknown = await second().catch(thrown => thrown)
+export async function bothOrRefuseOnce<A, B>(runFirst: () => Promise<A>, runSecond: () => Promise<B>): Promise<[A, B]> {
+  const firstResult = await runFirst().catch(async (error: unknown) => {
+    const laterError: unknown = await runSecond().catch(thrown => thrown)
     throw error instanceof DcosctlError && laterError instanceof DcosctlError ? mergeRefusals(error, laterError) : error
   })
-  return [firstResult, await second()]
+  return [firstResult, await runSecond()]
 }

@@ -22,28 +22,28 @@ export function assessAddressChange(
   unreachableIds: readonly string[],
 ): { readonly risks: readonly Risk[]; readonly notes: readonly string[] } {
   if (oldAddresses.length === 0) return { risks: [], notes: [] }
-  const goneRisk = {
+  const oldMastersRisk = {
     name: oldMastersGoneRisk,
     description: `No master answers at ${formatFullList(oldAddresses)}. Those machines must never start again: two sets of masters would command the same agents.`,
   }
   if (!hasStaticList) {
     const notes = [`Point the masters' load balancer at ${formatFullList(current)}. Agents find them only through it.`]
-    return { risks: [goneRisk], notes }
+    return { risks: [oldMastersRisk], notes }
   }
   const unreachedNodes = agents.flatMap(({ node, installation }) => (installation ? [] : [node]))
   const lossText = `${formatShortList(unreachedNodes)} can't be reached, and won't find the new masters. The tasks there are lost.`
-  const foundIds = new Set(agents.map(({ mesos }) => ('id' in mesos ? mesos.id : undefined)))
-  const withoutAddress = unreachableIds.filter(id => !foundIds.has(id))
-  const noAddressText = `The registry has no address for ${formatShortList(withoutAddress)}, which it calls unreachable. Add any that runs again under \`nodes\` in the cluster file, or its tasks are lost.`
+  const foundAgentIds = new Set(agents.map(({ mesos }) => ('id' in mesos ? mesos.id : undefined)))
+  const idsWithoutAddress = unreachableIds.filter(agentId => !foundAgentIds.has(agentId))
+  const noAddressText = `The registry has no address for ${formatShortList(idsWithoutAddress)}, which it calls unreachable. Add any that runs again under \`nodes\` in the cluster file, or its tasks are lost.`
   return {
     risks: [
-      goneRisk,
+      oldMastersRisk,
       {
         name: newMasterListRisk,
         description: `The agents that the backup or the cluster file names get the new master_list; any other loses its tasks. DC/OS' vendor does not support changing that list, and dcosctl's tests have only a simulated ${dcosUnits.dns}.`,
       },
       ...(unreachedNodes.length > 0 ? [{ name: taskLossRisk, description: lossText }] : []),
-      ...(withoutAddress.length > 0 ? [{ name: taskLossRisk, description: noAddressText }] : []),
+      ...(idsWithoutAddress.length > 0 ? [{ name: taskLossRisk, description: noAddressText }] : []),
     ],
     notes: [
       `Add agents that are newer than the backup under \`nodes\` in the cluster file first. To bring an agent back later, write ${JSON.stringify(current)} into its ${masterListFile}.`,

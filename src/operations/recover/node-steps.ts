@@ -19,7 +19,7 @@ import type { ActionData, NodeName } from '../../plan/types.ts'
 
 /** The script must be safe to repeat. Its last line of output is the step's evidence. */
 export const createNodeScriptHandler = <A extends ActionData & { readonly node: NodeName }>(
-  buildScript: (action: A, ctx: ClusterContext, run: string) => string | Promise<string>,
+  buildScript: (action: A, ctx: ClusterContext, runId: string) => string | Promise<string>,
 ): EngineActionHandler<A, ClusterContext> => ({
   probe: probeNodeScript,
 
@@ -41,8 +41,8 @@ export const buildHoldScript = ({ hadClusterId }: ActionOf<'hold-master'>, clust
     units: [...heldServices.map(service => `${dcosUnits[service]}.service`), setupUnit].join(' '),
   })
 
-export const holdMasterHandler: ActionHandler<'hold-master'> = createNodeScriptHandler((action, { file }, run) =>
-  buildHoldScript(action, file.cluster.id, run),
+export const holdMasterHandler: ActionHandler<'hold-master'> = createNodeScriptHandler((action, { file }, runId) =>
+  buildHoldScript(action, file.cluster.id, runId),
 )
 
 export const buildReleaseScript = ({ services }: ActionOf<'release-services'>): string =>
@@ -52,18 +52,18 @@ export const releaseServicesHandler: ActionHandler<'release-services'> = createN
 
 const databases = { iam: iamDataLocation, etcd: etcdDataLocation } as const
 
-export const buildPrepareFoldersScript = ({ startsEmpty }: ActionOf<'prepare-data-folders'>, run: string): string =>
+export const buildPrepareFoldersScript = ({ startsEmpty }: ActionOf<'prepare-data-folders'>, runId: string): string =>
   withVariables(readScript(import.meta, 'scripts/prepare-folders.sh'), {
     zookeeperUnit: zookeeperDataLocation.unit,
     zookeeperRoot: zookeeperDataLocation.root,
     mesosUnit: defaultMesosMasterDataLocation.unit,
-    databases: startsEmpty.map(name => `${databases[name].unit}:${databases[name].root}`).join(' '),
-    aside: `.dcosctl-restore-${escapeUnitName(run)}`,
+    databases: startsEmpty.map(database => `${databases[database].unit}:${databases[database].root}`).join(' '),
+    aside: `.dcosctl-restore-${escapeUnitName(runId)}`,
     moveAsideScript: readScript(import.meta, 'scripts/move-aside.sh'),
   })
 
 export const prepareDataFoldersHandler: ActionHandler<'prepare-data-folders'> = createNodeScriptHandler(
-  (action, _, run) => buildPrepareFoldersScript(action, run),
+  (action, _, runId) => buildPrepareFoldersScript(action, runId),
 )
 
 const resetScriptHandler = createNodeScriptHandler<ActionOf<'reset-cluster-id'>>((_, { file }, run) =>
@@ -78,8 +78,8 @@ const resetScriptHandler = createNodeScriptHandler<ActionOf<'reset-cluster-id'>>
 export const resetClusterIdHandler: ActionHandler<'reset-cluster-id'> = {
   /** Asks the agent now, because it takes the temporary id whenever one of those units restarts. */
   async probe(action, ctx, stepContext) {
-    const step = await resetScriptHandler.probe(action, ctx, stepContext)
-    if (step !== 'absent') return step
+    const probeResult = await resetScriptHandler.probe(action, ctx, stepContext)
+    if (probeResult !== 'absent') return probeResult
     const { clusterId = ctx.file.cluster.id } = await fetchNodeStatus(ctx, action.node)
     return clusterId === ctx.file.cluster.id ? 'in-place' : 'absent'
   },

@@ -37,12 +37,12 @@ async function readAddressesInBackup(
   identity: string | undefined,
 ): Promise<readonly string[] | undefined> {
   const store = await ctx.store()
-  const object = backup.objects.find(candidate => hasObjectKind(candidate, 'cluster-file'))
+  const object = backup.objects.find(backupObject => hasObjectKind(backupObject, 'cluster-file'))
   if (!object || (await findDamagedObjects(store, ctx.file.cluster.name, backup, [object])).length > 0) return undefined
   const { source } = pinFirstBackupObjectOfKind(store.where, backup, 'cluster-file', { identity })
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
-  const parsed = parseClusterFile((await readStreamToBuffer(plain(), maxClusterFileBytes)).toString())
-  return 'file' in parsed ? parsed.file.masters.map(({ address }) => address) : undefined
+  const parseResult = parseClusterFile((await readStreamToBuffer(plain(), maxClusterFileBytes)).toString())
+  return 'file' in parseResult ? parseResult.file.masters.map(({ address }) => address) : undefined
 }
 
 /**
@@ -51,12 +51,12 @@ async function readAddressesInBackup(
  */
 export async function findFormerAddresses(
   ctx: ClusterContext,
-  backup: Manifest,
+  manifest: Manifest,
   { masterList }: InstalledDcos,
   { identity, lists, replaced }: AddressSources,
 ): Promise<readonly string[]> {
   const now = ctx.file.masters.map(({ address }) => address)
-  const backedUp = masterList ?? (await readAddressesInBackup(ctx, backup, identity))
+  const backedUp = masterList ?? (await readAddressesInBackup(ctx, manifest, identity))
   if (backedUp && backedUp.length !== now.length)
     throw refusedError(
       `The backup is of ${formatCount(backedUp.length, 'master')}, and the cluster file has ${now.length}. DC/OS can't change their number.`,
@@ -104,32 +104,32 @@ async function listAnsweringMasters(ctx: ClusterContext, addresses: readonly str
   if (addresses.length === 0) return []
   const targets = addresses.flatMap(host => masterPorts.map(port => ({ host, port })))
   const probe = async (node: string) => {
-    const options = { purpose: 'looking for the old masters', args: targets.map(toProbeArgument), timeoutMs: 30_000 }
-    const network = parseHostNetwork(node, await runAsRootOnNode(ctx, node, probePortsScript, options))
-    return targets.flatMap(target => (network.getOutcome(target) === 'open' ? [target.host] : []))
+    const runOptions = { purpose: 'looking for the old masters', args: targets.map(toProbeArgument), timeoutMs: 30_000 }
+    const probeResults = parseHostNetwork(node, await runAsRootOnNode(ctx, node, probePortsScript, runOptions))
+    return targets.flatMap(target => (probeResults.getOutcome(target) === 'open' ? [target.host] : []))
   }
-  const oldCtx = createClusterContext(
+  const oldMastersContext = createClusterContext(
     { ...ctx.file, masters: addresses.map(address => ({ name: address, address })) },
     process.env,
   )
   // It succeeds only with the old host key, the role of a master, and this cluster's id.
-  const logIn = (address: string) =>
-    oldCtx.hosts.host(address).then(
+  const tryLogIn = (address: string) =>
+    oldMastersContext.hosts.host(address).then(
       () => [address],
       () => [],
     )
   try {
-    const responders = (await Promise.all([...listMasterNames(ctx).map(probe), ...addresses.map(logIn)])).flat()
-    return addresses.filter(address => responders.includes(address))
+    const liveAddresses = (await Promise.all([...listMasterNames(ctx).map(probe), ...addresses.map(tryLogIn)])).flat()
+    return addresses.filter(address => liveAddresses.includes(address))
   } finally {
-    await oldCtx.close()
+    await oldMastersContext.close()
   }
 }
 
 export const oldMastersSilentCheck: GateCheck<'old-masters-silent'> = async ({ addresses }, ctx) => {
-  const liveMasters = await listAnsweringMasters(ctx, addresses)
+  const liveAddresses = await listAnsweringMasters(ctx, addresses)
   const wanted = `no master at ${formatFullList(addresses)}`
-  if (liveMasters.length === 0) return { well: true, saw: 'none answers', wanted }
-  const saw = `a master answers at ${formatFullList(liveMasters)}`
+  if (liveAddresses.length === 0) return { well: true, saw: 'none answers', wanted }
+  const saw = `a master answers at ${formatFullList(liveAddresses)}`
   return { well: false, saw, wanted, remedy: 'shut that machine down for good' }
 }

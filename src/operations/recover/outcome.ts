@@ -10,8 +10,8 @@ export const listAgentsInRecovery = ({
 }: DcosPlan): readonly { readonly node: NodeName; readonly address: string }[] =>
   stages
     .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(({ parts }) => parts) : []))
-    .flatMap(part => (part.kind === 'step' ? [part.action] : []))
+    .flatMap(stagePart => (stagePart.kind === 'rolling' ? stagePart.lanes.flatMap(({ parts }) => parts) : []))
+    .flatMap(lanePart => (lanePart.kind === 'step' ? [lanePart.action] : []))
     .filter(action => action.do === 'reset-cluster-id' || action.do === 'write-master-list')
 
 /** Returns the agents whose step in a recovery has failed. Only masters have a lane in its first stage. */
@@ -27,11 +27,11 @@ const isLaneDone = ({ is }: { readonly is: string }): boolean => is === 'finishe
 /** Returns undefined unless the run is a recovery that holds services. */
 export function describeHeldServices({ plan, rollings }: RunState): string | undefined {
   if (!getRunbookTraits(plan).holdsServices) return undefined
-  const lanes = (id: string) => [...(rollings.get(id)?.lanes.values() ?? [])]
-  const isDone = (id: string) => lanes(id).length > 0 && lanes(id).every(isLaneDone)
-  if (isDone('open') || lanes('stop').every(({ is }) => is === 'waiting')) return undefined
-  const services = isDone('start')
+  const listLanes = (rollingId: string) => [...(rollings.get(rollingId)?.lanes.values() ?? [])]
+  const isRollingDone = (rollingId: string) => listLanes(rollingId).length > 0 && listLanes(rollingId).every(isLaneDone)
+  if (isRollingDone('open') || listLanes('stop').every(({ is }) => is === 'waiting')) return undefined
+  const servicesText = isRollingDone('start')
     ? 'Marathon, Metronome and Admin Router'
     : 'ZooKeeper, Mesos, Marathon and the databases'
-  return `${services} stay stopped on the masters until a recovery has finished. Tasks keep running.`
+  return `${servicesText} stay stopped on the masters until a recovery has finished. Tasks keep running.`
 }

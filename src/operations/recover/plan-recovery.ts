@@ -80,8 +80,8 @@ export async function planRecovery(
   const lists = backup.zookeeper.data.memberLists
   const moved = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists, replaced })
   const hasStaticList = installation.masterList !== undefined
-  const sources = chooseDataSources(facts)
-  const mayWork = !sources.goesBack && hasUntouchedMajority(facts)
+  const dataSources = chooseDataSources(facts)
+  const mayWork = !dataSources.goesBack && hasUntouchedMajority(facts)
   if (mayWork) await refuseWorkingCluster(ctx, manifest.backup, moved.length > 0)
 
   const ownMasters = listOwnMasters(facts)
@@ -95,47 +95,47 @@ export async function planRecovery(
   const withList = hasStaticList ? reached.map(({ node }) => node) : []
   const oldAddresses = [...moved, ...(await findAddressesOnAgents(ctx, withList, moved))]
 
-  const zookeeper = sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : backup.zookeeper.data
-  const registry = sources.logs.from === 'survivors' ? sources.logs.data : backup.logs.data
+  const zookeeper = dataSources.zookeeper.from === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
+  const recoveredLogs = dataSources.logs.from === 'survivors' ? dataSources.logs.data : backup.logs.data
   const tasks = judgeTasks(agents, {
     zookeeper,
-    inBackup: sources.zookeeper.from === 'backup' ? backup.tasks : undefined,
-    outOfService: sources.logs.from === 'backup' ? registry.outOfService : [],
+    inBackup: dataSources.zookeeper.from === 'backup' ? backup.tasks : undefined,
+    outOfService: dataSources.logs.from === 'backup' ? recoveredLogs.outOfService : [],
   })
   const files = chooseMasterFiles(
     facts,
-    sources,
+    dataSources,
     await requireNewCertificates(ctx, backedUpMasters, [...moved, ...replaced]),
   )
-  const newList = hasStaticList && moved.length > 0 ? addresses : undefined
-  const script =
-    newList || listMastersToInstall(masters, installation).length > 0
-      ? await pinInstallScript(ctx, manifest, installation, scriptUrl, newList)
+  const newMasterList = hasStaticList && moved.length > 0 ? addresses : undefined
+  const installScript =
+    newMasterList || listMastersToInstall(masters, installation).length > 0
+      ? await pinInstallScript(ctx, manifest, installation, scriptUrl, newMasterList)
       : undefined
   const { version, resolvers } = installation
-  const packages = script?.packages ?? installation.packages
-  const toInstall = listMastersToInstall(masters, { version, packages })
-  const unreachableIds = registry.registry?.unreachable.map(({ id }) => id) ?? []
-  const move = assessAddressChange({ oldAddresses, current: addresses, hasStaticList }, agents, unreachableIds)
+  const packages = installScript?.packages ?? installation.packages
+  const nodesToInstall = listMastersToInstall(masters, { version, packages })
+  const unreachableAgentIds = recoveredLogs.registry?.unreachable.map(({ id }) => id) ?? []
+  const move = assessAddressChange({ oldAddresses, current: addresses, hasStaticList }, agents, unreachableAgentIds)
   const needsNewList = hasStaticList && oldAddresses.length > 0
   const keepsIam = mayWork && (await isIamAnswering(ctx, ownMasters))
-  const losses = [...sources.risks, ...(keepsIam || sources.goesBack ? [] : findUsersRisk(facts))]
+  const losses = [...dataSources.risks, ...(keepsIam || dataSources.goesBack ? [] : findUsersRisk(facts))]
   // This also counts for agents that the plan can't know of.
   const mayEndTasks = isAccepted(accepted, endNewerTasksRisk)
-  const otherIds = listOtherClusterIds(masters, agents, cluster.id)
+  const otherClusterIds = listOtherClusterIds(masters, agents, cluster.id)
   const risks: readonly Risk[] = [
-    ...listIdentityRisks(otherIds.masters, cluster.id),
-    ...otherIds.ofAgents,
+    ...listIdentityRisks(otherClusterIds.masters, cluster.id),
+    ...otherClusterIds.ofAgents,
     ...move.risks,
     ...losses,
     ...tasks.risks,
     ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
   ]
-  const [acceptances, applications] = await bothOrRefuseOnce(
+  const [acceptances, appAssessment] = await bothOrRefuseOnce(
     async () => requireAccepted(risks, accepted),
     // The survivors' ZooKeeper takes no application back in time.
     async () =>
-      sources.zookeeper.from === 'backup'
+      dataSources.zookeeper.from === 'backup'
         ? assessApplications(
             { backup: backup.applications, liveTrees: [], root: '/', mode: 'whole' },
             await loadApplicationOptions(ctx, manifest.started, forApplications),
@@ -149,29 +149,29 @@ export async function planRecovery(
     cluster,
     title: `Recover ${cluster.name} from ${manifest.backup}`,
     summary: [
-      ...describeDataSources(facts, sources, keepsIam),
+      ...describeDataSources(facts, dataSources, keepsIam),
       ...move.risks.map(({ name, description }) => (name === taskLossRisk ? lossNote(description) : description)),
       ...losses.map(({ description }) => lossNote(description)),
       ...tasks.lines,
     ],
     notes: [
       ...move.notes,
-      ...describeMasters(facts, toInstall),
-      ...describeAgents(agents, registry.agents, cluster.id),
+      ...describeMasters(facts, nodesToInstall),
+      ...describeAgents(agents, recoveredLogs.agents, cluster.id),
       ...(needsNewList ? [] : [describeUnknownAgents(mayEndTasks)]),
-      ...(hasCalico(version) && sources.etcd.from === 'backup' ? [calicoForgetsAddressesNote] : []),
+      ...(hasCalico(version) && dataSources.etcd.from === 'backup' ? [calicoForgetsAddressesNote] : []),
     ],
-    accepted: [...acceptances, ...(applications?.accepted ?? [])],
+    accepted: [...acceptances, ...(appAssessment?.accepted ?? [])],
     version,
     packages,
     holds: masters.map(({ node, status }) => ({ do: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
     files,
     installs: ctx.file.masters.flatMap(({ name: node, address }): RecoveryOptions['installs'] => {
-      if (!script || !toInstall.includes(node)) return []
-      const { url, sha256 } = script
+      if (!installScript || !nodesToInstall.includes(node)) return []
+      const { url, sha256 } = installScript
       return [{ do: 'install-node', node, address, role: 'master', version, url, sha256, resolvers, inRecovery: true }]
     }),
-    ...buildDataSteps(facts, sources, keepsIam, applications?.edits),
+    ...buildDataSteps(facts, dataSources, keepsIam, appAssessment?.edits),
     formerAddresses: oldAddresses,
     masterLists: needsNewList ? reached.map(({ node, address }) => ({ do: 'write-master-list', node, address })) : [],
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
@@ -188,7 +188,7 @@ export async function planRecovery(
     },
     timeouts: getGateTimeouts(ctx.file),
   })
-  return applications ? addApplicationNotes(plan, applications) : plan
+  return appAssessment ? addApplicationNotes(plan, appAssessment) : plan
 }
 
 const listRegisteredHosts = (masters: readonly SurveyedMaster[]): readonly string[] =>
@@ -214,10 +214,10 @@ const hasUntouchedMajority = (facts: RecoveryFacts): boolean =>
   !facts.masters.some(({ status }) => status.isHeld)
 
 /** @throws DcosctlError REFUSED if Mesos has a leader, since a recovery would stop a cluster that works */
-async function refuseWorkingCluster(ctx: ClusterContext, backup: string, hasMoved: boolean): Promise<void> {
+async function refuseWorkingCluster(ctx: ClusterContext, backupName: string, hasMasterMoved: boolean): Promise<void> {
   const leader = await findLeadingMaster(ctx).catch(() => undefined)
   if (leader === undefined) return
-  if (hasMoved)
+  if (hasMasterMoved)
     throw refusedError(
       `${leader} leads Mesos, and most masters have their data. A master can't move to a new address while the others run.`,
       suggest`give the new machine the old address, then:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
@@ -227,7 +227,7 @@ async function refuseWorkingCluster(ctx: ClusterContext, backup: string, hasMove
     `${ctx.file.cluster.name} needs no recovery: most masters have their data, and ${leader} leads Mesos.`,
     suggest`see what is wrong:  dcosctl status`,
     suggest`to replace one lost master:  dcosctl node reinstall MASTER --accept ${emptyMachineAcceptFlagValue} --reason '…'`,
-    suggest`to restore some data:  dcosctl backup show ${backup}`,
+    suggest`to restore some data:  dcosctl backup show ${backupName}`,
     suggest`to return everything to the backup anyway, add:  --accept ${loseNewerDataRisk} --reason '…'`,
   )
 }
@@ -237,8 +237,8 @@ const iamTimeoutMs = 20_000
 
 async function isIamAnswering(ctx: ClusterContext, masters: readonly SurveyedMaster[]): Promise<boolean> {
   const signal = AbortSignal.timeout(iamTimeoutMs)
-  const results = await Promise.allSettled(
+  const checkResults = await Promise.allSettled(
     masters.map(({ node }) => iamAnswersCheck({ ask: 'iam-answers', node }, ctx, signal)),
   )
-  return results.some(result => result.status === 'fulfilled' && result.value.well)
+  return checkResults.some(result => result.status === 'fulfilled' && result.value.well)
 }

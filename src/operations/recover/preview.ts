@@ -18,16 +18,16 @@ export function describeDataSources(
   keepsIam: boolean,
 ): readonly string[] {
   const backupText = `from the backup, as of ${backup.startedAt}`
-  const describe = (choice: DataChoice<Positioned>) =>
+  const describeChoice = (choice: DataChoice<Positioned>) =>
     choice.from === 'backup'
       ? backupText
       : `from ${choice.nodes[0]}, which is at least as new as the backup${choice.unreadable === undefined ? '' : `; not usable on ${choice.unreadable}`}`
   const hasEtcd = backup.etcd !== undefined || sources.etcd.from === 'survivors'
   const iam = backup.iam ? backupText : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
   return [
-    `ZooKeeper, with Marathon's apps and Metronome's jobs: ${describe(sources.zookeeper)}.`,
-    `Mesos' registry and overlay state: ${describe(sources.logs)}.`,
-    `etcd: ${hasEtcd ? describe(sources.etcd) : 'not in the backup; if this DC/OS has it, it starts empty'}.`,
+    `ZooKeeper, with Marathon's apps and Metronome's jobs: ${describeChoice(sources.zookeeper)}.`,
+    `Mesos' registry and overlay state: ${describeChoice(sources.logs)}.`,
+    `etcd: ${hasEtcd ? describeChoice(sources.etcd) : 'not in the backup; if this DC/OS has it, it starts empty'}.`,
     `Users: ${keepsIam ? 'the IAM database still answers, and stays as it is' : iam}.`,
   ]
 }
@@ -38,7 +38,7 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
     if (master.clusterId === undefined) return 'empty'
     return master.clusterId === clusterId ? 'of this cluster' : `installed as the new cluster ${master.clusterId}`
   })
-  const emptyMarathons = new Set(
+  const emptyMarathonIds = new Set(
     masters.flatMap(({ clusterId: id, zookeeper }) =>
       id !== clusterId && zookeeper && 'data' in zookeeper ? (zookeeper.data.marathonFrameworkId ?? []) : [],
     ),
@@ -48,12 +48,12 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
     .map(({ node }) => node)
   const skippedFiles = backedUpMasters.flatMap(({ node, skipped: paths }) => paths.map(path => `/${path} of ${node}`))
   return omitFalse<Note>(
-    `${[...mastersByState].map(([state, group]) => `${formatFullList(group.map(({ node }) => node))}: ${state}`).join('; ')}.`,
+    `${[...mastersByState].map(([stateText, masterGroup]) => `${formatFullList(masterGroup.map(({ node }) => node))}: ${stateText}`).join('; ')}.`,
     listMastersOfOtherVersion(facts).length > 0 &&
       `DC/OS documents no downgrade. This is a reinstallation of ${installation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos, etcd and CockroachDB, but a simulated installer and Marathon.`,
-    ...[...emptyMarathons].map(
-      id =>
-        `An empty Marathon has registered as framework ${id}. It is stopped, and the recovered Mesos does not know it.`,
+    ...[...emptyMarathonIds].map(
+      frameworkId =>
+        `An empty Marathon has registered as framework ${frameworkId}. It is stopped, and the recovered Mesos does not know it.`,
     ),
     nodesToInstall.length > 0 &&
       installation.packages === undefined &&
@@ -70,27 +70,27 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
   )
 }
 
-/** @param registry the agents in the recovered registry */
+/** @param registeredAgents the agents in the recovered registry */
 export function describeAgents(
   agents: readonly SurveyedAgent[],
-  registry: LogsDescription['agents'],
+  registeredAgents: LogsDescription['agents'],
   clusterId: string,
 ): readonly string[] {
-  const names = (group: readonly SurveyedAgent[]) => formatShortList(group.map(({ node }) => node))
-  const registeredIds = new Set(registry.map(({ id }) => id))
-  const deactivated = registry.flatMap(({ hostname, deactivated }) => (deactivated ? [hostname] : []))
+  const formatNames = (agentGroup: readonly SurveyedAgent[]) => formatShortList(agentGroup.map(({ node }) => node))
+  const registeredIds = new Set(registeredAgents.map(({ id }) => id))
+  const deactivatedHosts = registeredAgents.flatMap(({ hostname, deactivated }) => (deactivated ? [hostname] : []))
   const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registeredIds.has(mesos.id))
   const otherIdAgents = agents.filter(({ installation }) => (installation?.clusterId ?? clusterId) !== clusterId)
-  const silentAgents = agents.flatMap(({ node, mesos }) =>
+  const silentAgentTexts = agents.flatMap(({ node, mesos }) =>
     'why' in mesos ? [`${node} (${mesos.why.replace(/\.$/, '')})`] : [],
   )
   return omitFalse(
     newer.length > 0 &&
-      `The recovered registry lacks ${names(newer)}. Mesos admits them again, but may give them another overlay subnet than they use. The last check finds that; they then need a drain and a reboot.`,
-    deactivated.length > 0 && describeAgentsWithoutOffers(deactivated),
+      `The recovered registry lacks ${formatNames(newer)}. Mesos admits them again, but may give them another overlay subnet than they use. The last check finds that; they then need a drain and a reboot.`,
+    deactivatedHosts.length > 0 && describeAgentsWithoutOffers(deactivatedHosts),
     otherIdAgents.length > 0 &&
-      `The new cluster id has reached ${names(otherIdAgents)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
-    silentAgents.length > 0 && `Not waited for: ${formatShortList(silentAgents, '; ')}.`,
+      `The new cluster id has reached ${formatNames(otherIdAgents)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
+    silentAgentTexts.length > 0 && `Not waited for: ${formatShortList(silentAgentTexts, '; ')}.`,
   )
 }
 

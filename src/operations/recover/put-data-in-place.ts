@@ -13,13 +13,13 @@ export const putDataInPlaceHandler: ActionHandler<'put-data-in-place'> = {
     (await readSwapStates(ctx, masters, what, run)).every(({ mark }) => mark) ? 'in-place' : 'absent',
 
   async perform({ what, masters }, ctx, stepContext) {
-    const states = await readSwapStates(ctx, masters, what, stepContext.run)
-    const stagedInfo = states[0]?.laid ?? ''
-    if (stagedInfo === '' || states.some(state => state.laid !== stagedInfo))
+    const swapStates = await readSwapStates(ctx, masters, what, stepContext.run)
+    const stagedInfo = swapStates[0]?.laid ?? ''
+    if (stagedInfo === '' || swapStates.some(swapState => swapState.laid !== stagedInfo))
       throw new OperationError('the masters no longer have the same staged data: abandon this run, and plan again')
-    const epoch = /epoch=(\d+)/.exec(stagedInfo)?.[1] ?? 'none'
+    const stagedEpoch = /epoch=(\d+)/.exec(stagedInfo)?.[1] ?? 'none'
     await runOnEachMaster(masters, async node => {
-      await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: epoch })
+      await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: stagedEpoch })
       await runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript)
       await runSwapScript(ctx, node, what, stepContext, commitSwapScript, { maxSeconds: maxPreparedSeconds })
     })

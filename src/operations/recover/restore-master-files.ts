@@ -40,45 +40,45 @@ const isOrdinaryPath = (path: string): boolean => path.split('/').every(name => 
  * names on a fixed list are taken, and no links, owners or special modes.
  * @throws Error if the archive is damaged, or has too many or too large files
  */
-export async function readMasterArchive(tar: AsyncIterable<unknown>): Promise<MasterArchive> {
-  const files = new Map<string, MasterFile>()
+export async function readMasterArchive(tarStream: AsyncIterable<unknown>): Promise<MasterArchive> {
+  const fileByPath = new Map<string, MasterFile>()
   const facts = new Map<string, string>()
   const skipped: string[] = []
-  const closedFolders: string[] = []
+  const privateFolders: string[] = []
   let bytesLeft = maxTotalBytes
-  for await (const entry of readTarEntries(tar)) {
-    const { name, type, mode = 0o600 } = entry.header
+  for await (const tarEntry of readTarEntries(tarStream)) {
+    const { name, type, mode = 0o600 } = tarEntry.header
     const path = name.replace(/^\.\//, '').replace(/\/$/, '')
-    const isFact = installedDcosFiles.includes(path)
-    if (files.size + skipped.length + closedFolders.length > maxFiles)
+    const isInstallationFile = installedDcosFiles.includes(path)
+    if (fileByPath.size + skipped.length + privateFolders.length > maxFiles)
       throw new OperationError(`the archive of a master has more than ${maxFiles} files to put back`)
-    if (type === 'file' && (isFact || (isListed(path) && isOrdinaryPath(path)))) {
-      const bytes = await readStreamToBuffer(entry, bytesLeft)
+    if (type === 'file' && (isInstallationFile || (isListed(path) && isOrdinaryPath(path)))) {
+      const bytes = await readStreamToBuffer(tarEntry, bytesLeft)
       bytesLeft -= bytes.length
-      if (isFact) facts.set(path, bytes.toString('utf8'))
-      else files.set(path, { path, mode: mode & 0o755, bytes })
+      if (isInstallationFile) facts.set(path, bytes.toString('utf8'))
+      else fileByPath.set(path, { path, mode: mode & 0o755, bytes })
       continue
     }
     if (type !== 'directory' && isListed(path)) skipped.push(path)
-    if (type === 'directory' && isListed(`${path}/`) && (mode & 0o001) === 0) closedFolders.push(`${path}/`)
-    for await (const _ of entry);
+    if (type === 'directory' && isListed(`${path}/`) && (mode & 0o001) === 0) privateFolders.push(`${path}/`)
+    for await (const _ of tarEntry);
   }
   // New folders are open to everybody, so a file that only its folder protected must protect itself.
   const restrictMode = (file: MasterFile): MasterFile =>
-    closedFolders.some(folder => file.path.startsWith(folder)) ? { ...file, mode: file.mode & 0o750 } : file
-  return { files: [...files.values()].map(restrictMode), facts, skipped }
+    privateFolders.some(folder => file.path.startsWith(folder)) ? { ...file, mode: file.mode & 0o750 } : file
+  return { files: [...fileByPath.values()].map(restrictMode), facts, skipped }
 }
 
 const writeFileScript = readScript(import.meta, 'scripts/write-file.sh')
 
 /** Returns a script for root that writes these bytes from its stdin, as the user who can write to the file's folder. */
-export const buildRestoreFileScript = (file: string, mode: number, bytes: Buffer, onlyMissing = false): string =>
+export const buildRestoreFileScript = (file: string, mode: number, fileBytes: Buffer, onlyMissing = false): string =>
   wrapScriptAsWriter(
     dirname(file),
     withVariables(writeFileScript, {
       file,
       mode: mode.toString(8),
-      sha256: sha256Hex(bytes),
+      sha256: sha256Hex(fileBytes),
       onlyMissing: onlyMissing ? 'yes' : '',
     }),
   )

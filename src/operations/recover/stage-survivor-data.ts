@@ -37,8 +37,8 @@ async function openSavedCopy(
       return { ...describeLogs(logs), stage: () => stagePreparedLogs(ctx, action, logs, stepContext) }
     }
     case 'etcd': {
-      const database = await readEtcdDatabase(openStream())
-      return { ...describeEtcd(database), stage: () => stageEtcdSnapshot(ctx, action, database, stepContext) }
+      const etcdDatabase = await readEtcdDatabase(openStream())
+      return { ...describeEtcd(etcdDatabase), stage: () => stageEtcdSnapshot(ctx, action, etcdDatabase, stepContext) }
     }
   }
 }
@@ -48,14 +48,14 @@ export const stageSurvivorDataHandler: ActionHandler<'lay-survivor-data'> = {
 
   /** Chooses again, because survivors with a quorum may have written more since the plan. */
   async perform(action, ctx, stepContext) {
-    const copies: DataOnMaster<SavedCopy>[] = []
+    const savedCopies: DataOnMaster<SavedCopy>[] = []
     for (const node of action.survivors) {
       const data = await openSavedCopy(action, node, ctx, stepContext).catch((error: unknown) => {
         throw new OperationError(`the saved data of ${node} can't be used: ${errorMessage(error)}`, { cause: error })
       })
-      copies.push({ node, data })
+      savedCopies.push({ node, data })
     }
-    const choice = chooseData(copies, BigInt(action.minPosition))
+    const choice = chooseData(savedCopies, BigInt(action.minPosition))
     if (choice.from === 'backup')
       throw new OperationError('the survivors have older data than the plan saw: abandon this run, and plan again')
     return `from ${choice.nodes[0]}: ${await choice.data.stage()}`

@@ -58,7 +58,7 @@ export async function surveyMasters(ctx: ClusterContext): Promise<readonly Surve
 }
 
 async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<SurveyedMaster> {
-  const [status, output] = await Promise.all([
+  const [status, dataListing] = await Promise.all([
     fetchNodeStatus(ctx, node),
     runAsRootOnNode(ctx, node, listDataKindsScript, {
       purpose: 'listing its data',
@@ -66,22 +66,22 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
       timeoutMs: 30_000,
     }),
   ])
-  const { value } = parseKeyValues(output)
+  const { value } = parseKeyValues(dataListing)
   const readData = async <D extends Positioned>(
-    kind: RestoredDataKind,
-    describe: (bytes: AsyncIterable<Uint8Array>) => Promise<D>,
+    dataKind: RestoredDataKind,
+    describeData: (dataStream: AsyncIterable<Uint8Array>) => Promise<D>,
   ): Promise<DataOnMaster<D> | undefined> =>
-    value(kind) === undefined
+    value(dataKind) === undefined
       ? undefined
-      : describe(streamMasterData(ctx, node, kind)).then(
+      : describeData(streamMasterData(ctx, node, dataKind)).then(
           data => ({ node, data }),
           (error: unknown) => ({ node, why: errorMessage(error) }),
         )
-  const zookeeper = await readData('zookeeper', async tar =>
-    describeZookeeper(await readExactTree(await loadDataFilesInMemory(tar, maxZookeeperBytes))),
+  const zookeeper = await readData('zookeeper', async tarStream =>
+    describeZookeeper(await readExactTree(await loadDataFilesInMemory(tarStream, maxZookeeperBytes))),
   )
-  const logs = await readData('replicated-log', async tar => describeLogs(await readPreparedLogs(tar)))
-  const etcd = await readData('etcd', async bytes => describeEtcd(await readEtcdDatabase(bytes)))
+  const logs = await readData('replicated-log', async tarStream => describeLogs(await readPreparedLogs(tarStream)))
+  const etcd = await readData('etcd', async dataStream => describeEtcd(await readEtcdDatabase(dataStream)))
   const treeClusterId = zookeeper && 'data' in zookeeper ? zookeeper.data.clusterId : undefined
   return {
     node,

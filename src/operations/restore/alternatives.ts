@@ -30,14 +30,14 @@ export interface RestoreAttempt {
   /** The backup that the operator named, if any. */
   readonly backup: string | undefined
   readonly store: string | undefined
-  formatCommand(backup: string): ShellCommand
+  formatCommand(backupName: string): ShellCommand
 }
 
 export const toRestoreAttempt = (request: RestoreRequest): RestoreAttempt => ({
   kind: parseOnlyFlag(request.only).kind,
   backup: request.backup ?? undefined,
   store: request.store,
-  formatCommand: backup => formatRestoreCommand(request, backup),
+  formatCommand: backupName => formatRestoreCommand(request, backupName),
 })
 
 interface Search {
@@ -75,11 +75,11 @@ export async function findRestoreAlternatives(
     candidate.signed.by === 'trusted' &&
     !lacksRequiredEncryption(ctx.file, candidate.manifest) &&
     mayBeRestorable(assessBackup(candidate, { running: liveVersions }), kind)
-  const search = { kind, failedBackup: damagedBackup ?? namedBackup, isSuitable }
-  const usedStore = getStoreName(ctx)
-  const searches = await Promise.all(
-    [usedStore, ...listStoreNames(ctx).filter(name => name !== usedStore)].map(store =>
-      searchStore(getContextForStore(ctx, store), search, store !== usedStore).catch(
+  const searchCriteria = { kind, failedBackup: damagedBackup ?? namedBackup, isSuitable }
+  const currentStoreName = getStoreName(ctx)
+  const searchResults = await Promise.all(
+    [currentStoreName, ...listStoreNames(ctx).filter(storeName => storeName !== currentStoreName)].map(store =>
+      searchStore(getContextForStore(ctx, store), searchCriteria, store !== currentStoreName).catch(
         (error: unknown): StoreSearchResult => ({
           store,
           hasCopy: false,
@@ -90,17 +90,17 @@ export async function findRestoreAlternatives(
     ),
   )
   // The sort is stable, so among copies of one backup the current store's comes first.
-  const candidates = searches
-    .flatMap(result => result.candidates)
+  const candidates = searchResults
+    .flatMap(searchResult => searchResult.candidates)
     .toSorted((a, b) => compareBackupsOldestFirst(b.backup, a.backup))
   const newestGood = candidates.find(({ backup }) => !backup.problem)
   const newerFlawed = candidates.find(
     ({ backup }) => backup.problem && (!newestGood || compareBackupsOldestFirst(backup, newestGood.backup) > 0),
   )
-  const suggestRestoring = (label: string, { store, backup }: Candidate): Suggestion =>
-    suggestInStore(store, suggest`restore ${label}:  ${formatCommand(backup.backup)}`)
+  const suggestRestoring = (backupLabel: string, { store, backup }: Candidate): Suggestion =>
+    suggestInStore(store, suggest`restore ${backupLabel}:  ${formatCommand(backup.backup)}`)
   const suggestions = [
-    ...searches.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
+    ...searchResults.flatMap(({ store, hasCopy }) => (hasCopy ? `use another store: add  --store ${store}` : [])),
     ...(newestGood ? [suggestRestoring('the newest good backup instead', newestGood)] : []),
     ...(newerFlawed
       ? [suggestRestoring(`a backup that is ${newerFlawed.backup.problem?.brief}, but has what you need`, newerFlawed)]
@@ -108,21 +108,21 @@ export async function findRestoreAlternatives(
   ]
   return [
     ...(suggestions.length > 0 ? suggestions : ['there is no other good backup that this can be restored from']),
-    ...searches.flatMap(({ store, failure }) =>
+    ...searchResults.flatMap(({ store, failure }) =>
       failure ? `store ${store} may have one, but can't be read: ${failure}` : [],
     ),
   ]
 }
 
-async function searchStore(ctx: ClusterContext, search: Search, isOther: boolean): Promise<StoreSearchResult> {
+async function searchStore(ctx: ClusterContext, criteria: Search, isOtherStore: boolean): Promise<StoreSearchResult> {
   const store = getStoreName(ctx)
   const catalog = await withStoreTimeLimit(getBackupCatalog(ctx))
-  const isCandidate = (entry: AssessedBackup) => entry.backup !== search.failedBackup && search.isSuitable(entry)
+  const isCandidate = (entry: AssessedBackup) => entry.backup !== criteria.failedBackup && criteria.isSuitable(entry)
   const { newest, passedOver } = await findNewestGoodBackup(catalog, isCandidate)
   const flawedBackup = passedOver.flatMap(({ assessed }) => assessed ?? []).find(isCandidate)
   return {
     store,
-    hasCopy: isOther && (await hasIntactCopy(ctx, catalog, search)),
+    hasCopy: isOtherStore && (await hasIntactCopy(ctx, catalog, criteria)),
     candidates: [newest, flawedBackup].flatMap(backup => (backup ? { store, backup } : [])),
   }
 }
@@ -146,6 +146,6 @@ async function hasIntactCopy(
  * Returns the same `dcosctl restore` command for another backup. Leaves out `--at`, because that backup covers other
  * states.
  */
-function formatRestoreCommand({ only, into, how, identity }: RestoreRequest, backup: string): ShellCommand {
-  return shell`dcosctl restore ${backup} ${toFlags({ only, how: how !== 'merge' && how, into, 'age-identity': identity })}`
+function formatRestoreCommand({ only, into, how, identity }: RestoreRequest, backupName: string): ShellCommand {
+  return shell`dcosctl restore ${backupName} ${toFlags({ only, how: how !== 'merge' && how, into, 'age-identity': identity })}`
 }

@@ -29,16 +29,16 @@ import { findRestoreAlternatives, type RestoreAttempt } from './alternatives.ts'
 export async function explainRestoreFailure(
   ctx: ClusterContext,
   attempt: RestoreAttempt,
-  backup: Manifest,
+  manifest: Manifest,
   error: unknown,
 ): Promise<unknown> {
   if (!mayBeDamage(error)) return error
   const store = await ctx.store()
   const { kind } = attempt
-  const damaged = await findDamagedObjects(store, ctx.file.cluster.name, backup, getObjectsForRestore(backup, kind))
+  const damaged = await findDamagedObjects(store, ctx.file.cluster.name, manifest, getObjectsForRestore(manifest, kind))
   return damaged.length === 0
     ? error
-    : withRestoreAlternatives(ctx, attempt, damageError(backup, damaged, error), backup.backup)
+    : withRestoreAlternatives(ctx, attempt, damageError(manifest, damaged, error), manifest.backup)
 }
 
 const damageError = ({ backup }: Manifest, objects: readonly DamagedObject[], cause?: unknown): DcosctlError =>
@@ -58,37 +58,37 @@ const damageError = ({ backup }: Manifest, objects: readonly DamagedObject[], ca
 export async function checkBackupRestorable(
   ctx: ClusterContext,
   attempt: RestoreAttempt,
-  backup: Manifest,
+  manifest: Manifest,
 ): Promise<readonly string[]> {
-  const isEmpty = isBackupOfEmptyTree(backup)
-  const emptyText = `${backup.backup} ${emptyTreeText}. It may have been taken after the loss.`
+  const isEmpty = isBackupOfEmptyTree(manifest)
+  const emptyTreeWarning = `${manifest.backup} ${emptyTreeText}. It may have been taken after the loss.`
   if (isEmpty && attempt.kind === 'zookeeper')
-    throw await withRestoreAlternatives(ctx, attempt, refusedError(emptyText), backup.backup)
+    throw await withRestoreAlternatives(ctx, attempt, refusedError(emptyTreeWarning), manifest.backup)
   const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
   const catalog = await ignoreMissing(getBackupCatalog(ctx), isDenied)
-  const entry = await catalog?.get(backup.backup)
-  if (!catalog || entry?.kind !== 'whole') return []
+  const catalogEntry = await catalog?.get(manifest.backup)
+  if (!catalog || catalogEntry?.kind !== 'whole') return []
   const { kind } = attempt
-  const neededNames = getObjectsForRestore(backup, kind).map(({ name }) => name)
-  const lostObjects = entry.lost.filter(({ object }) => neededNames.includes(object))
+  const neededObjectNames = getObjectsForRestore(manifest, kind).map(({ name }) => name)
+  const lostObjects = catalogEntry.lost.filter(({ object }) => neededObjectNames.includes(object))
   // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
-  if (lostObjects.length > 0 && lostObjects.length === neededNames.length)
-    throw await withRestoreAlternatives(ctx, attempt, damageError(backup, lostObjects), backup.backup)
+  if (lostObjects.length > 0 && lostObjects.length === neededObjectNames.length)
+    throw await withRestoreAlternatives(ctx, attempt, damageError(manifest, lostObjects), manifest.backup)
   // Compare with earlier backups, ignoring store errors: a problem with another backup must not stop the restore of
   // this one.
-  const losses = await ignoreMissing(
-    findShrinkageSinceEarlierBackups(catalog, entry, ctx.file.checks.limits),
+  const shrinkages = await ignoreMissing(
+    findShrinkageSinceEarlierBackups(catalog, catalogEntry, ctx.file.checks.limits),
     error => error instanceof StoreError,
   )
   return omitFalse(
-    isEmpty && emptyText,
-    ...(losses ?? []).map(loss => toStoredSuggestion(formatShrinkWarning(backup.backup, loss))),
-    entry.problem?.kind === 'damaged' && `The backup is damaged: ${entry.problem.why}.`,
-    entry.misdated !== undefined && 'The time in the name of the backup is wrong. See:  dcosctl backup list',
+    isEmpty && emptyTreeWarning,
+    ...(shrinkages ?? []).map(shrinkage => toStoredSuggestion(formatShrinkWarning(manifest.backup, shrinkage))),
+    catalogEntry.problem?.kind === 'damaged' && `The backup is damaged: ${catalogEntry.problem.why}.`,
+    catalogEntry.misdated !== undefined && 'The time in the name of the backup is wrong. See:  dcosctl backup list',
     (kind === 'zookeeper' || kind === 'path') &&
-      lacksZookeeperMajority(backup) &&
-      `The backup ${getRestoreVerdict(entry, 'path').but ?? 'may lack data'}.`,
-    ...getObjectsForRestore(backup, kind).flatMap(object =>
+      lacksZookeeperMajority(manifest) &&
+      `The backup ${getRestoreVerdict(catalogEntry, 'path').but ?? 'may lack data'}.`,
+    ...getObjectsForRestore(manifest, kind).flatMap(object =>
       hasObjectKind(object, 'zookeeper-znodes') ? describeUnprovenZnodes(object.content).join(' ') || [] : [],
     ),
   )

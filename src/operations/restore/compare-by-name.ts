@@ -13,18 +13,18 @@ export interface NamedDifferences {
 }
 
 export function compareByName<T>(
-  backup: ReadonlyMap<string, T>,
+  backupByName: ReadonlyMap<string, T>,
   liveByName: ReadonlyMap<string, T>,
   isSame: (a: T, b: T) => boolean = Object.is,
 ): NamedDifferences {
   const addedNames: string[] = []
   const changedNames: string[] = []
-  for (const [name, value] of backup) {
+  for (const [name, backupValue] of backupByName) {
     const liveValue = liveByName.get(name)
     if (liveValue === undefined) addedNames.push(name)
-    else if (!isSame(value, liveValue)) changedNames.push(name)
+    else if (!isSame(backupValue, liveValue)) changedNames.push(name)
   }
-  const lostNames = [...liveByName.keys()].filter(name => !backup.has(name))
+  const lostNames = [...liveByName.keys()].filter(name => !backupByName.has(name))
   return { added: addedNames.sort(), lost: lostNames.sort(), changed: changedNames.sort() }
 }
 
@@ -36,11 +36,11 @@ export const formatNames = (names: readonly string[]): string => toPrintableLine
 
 /** Returns one sentence for each kind of difference, such as `Lost: 2 keys (/a, /b).` */
 export function describeNamedDifferences({ added, lost, changed }: NamedDifferences, noun: string): readonly Note[] {
-  const describe = (label: string, names: readonly string[]) =>
+  const describeGroup = (label: string, names: readonly string[]) =>
     names.length > 0 ? [`${label}: ${formatCount(names.length, noun)} (${formatNames(names)}).`] : []
-  const lines = [
-    ...describe('Added', added).map(changeNote),
-    ...[...describe('Lost', lost), ...describe('Changed back', changed)].map(lossNote),
+  const notes = [
+    ...describeGroup('Added', added).map(changeNote),
+    ...[...describeGroup('Lost', lost), ...describeGroup('Changed back', changed)].map(lossNote),
   ]
-  return lines.length > 0 ? lines : [changeNote(`The ${noun}s are the same as now.`)]
+  return notes.length > 0 ? notes : [changeNote(`The ${noun}s are the same as now.`)]
 }

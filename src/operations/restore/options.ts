@@ -58,12 +58,12 @@ export function parseOnlyFlag(word: string): RestoreScope {
  * Parses a zxid or a time.
  * @throws DcosctlError USAGE for anything else
  */
-export function parseAtFlag(word: string): NonNullable<RestoreOptions['at']> {
-  if (/^0x[0-9a-f]{1,16}$/i.test(word)) return { zxid: BigInt(word) }
-  const time = new Date(word)
-  if (/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}/.test(word) && !Number.isNaN(time.getTime())) return { time }
+export function parseAtFlag(flagValue: string): NonNullable<RestoreOptions['at']> {
+  if (/^0x[0-9a-f]{1,16}$/i.test(flagValue)) return { zxid: BigInt(flagValue) }
+  const time = new Date(flagValue)
+  if (/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}/.test(flagValue) && !Number.isNaN(time.getTime())) return { time }
   throw usageError(
-    `Unknown value for --at: ${word}.`,
+    `Unknown value for --at: ${flagValue}.`,
     suggest`use a zxid:  --at 0x10000005d`,
     suggest`or a time:  --at 2026-11-20T02:00:00Z`,
   )
@@ -73,14 +73,14 @@ export function parseAtFlag(word: string): NonNullable<RestoreOptions['at']> {
  * Plans one kind of restore without changing anything. The plan's notes are the preview.
  * @throws DcosctlError USAGE or REFUSED
  */
-export type RestorePlanner = (ctx: ClusterContext, backup: Manifest, options: RestoreOptions) => Promise<DcosPlan>
+export type RestorePlanner = (ctx: ClusterContext, manifest: Manifest, options: RestoreOptions) => Promise<DcosPlan>
 
 /** Refuses options that do not apply to this kind of restore. @throws DcosctlError USAGE */
 export function rejectInapplicableRestoreOptions(
   options: RestoreOptions,
-  inapplicable: readonly ('at' | 'into' | 'node')[],
+  inapplicableNames: readonly ('at' | 'into' | 'node')[],
 ): void {
-  const givenFlags = inapplicable.filter(option => options[option] !== undefined).map(option => `--${option}`)
+  const givenFlags = inapplicableNames.filter(option => options[option] !== undefined).map(option => `--${option}`)
   if (givenFlags.length === 0) return
   throw usageError(
     `${givenFlags.join(' and ')} can't be used with --only ${options.scope.kind}.`,

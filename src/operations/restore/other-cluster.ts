@@ -29,7 +29,7 @@ export const describeOtherClusterRisk = (otherCluster: string, ownCluster: strin
 export async function openBackupsOfOtherCluster(
   ctx: ClusterContext,
   name: string,
-  backup: string,
+  backupName: string,
   { scope, into }: Pick<RestoreOptions, 'scope' | 'into'>,
 ): Promise<ClusterContext> {
   const { kind } = scope
@@ -43,7 +43,7 @@ export async function openBackupsOfOtherCluster(
     )
   if (scope.kind === 'path' && hasIdentityInTree) refuseIdentityZnodes(into ?? scope.path, ctx.file.cluster.name)
   const otherCtx = getContextForOtherCluster(ctx, name)
-  const id = await findClusterId(await otherCtx.store(), name, backup)
+  const id = await findClusterId(await otherCtx.store(), name, backupName)
   return { ...otherCtx, file: { ...otherCtx.file, cluster: { ...otherCtx.file.cluster, name, id } } }
 }
 
@@ -56,48 +56,48 @@ const identityZnodes: readonly string[] = [
   '/metronome/state/framework-id',
 ]
 
-function refuseIdentityZnodes(destination: string, cluster: string): void {
-  const root = destination.replace(/(?<=.)\/$/, '')
-  const affectedPaths = identityZnodes.filter(path => isAtOrBelow(path, root) || isAtOrBelow(root, path))
+function refuseIdentityZnodes(destination: string, clusterName: string): void {
+  const targetPath = destination.replace(/(?<=.)\/$/, '')
+  const affectedPaths = identityZnodes.filter(path => isAtOrBelow(path, targetPath) || isAtOrBelow(targetPath, path))
   if (affectedPaths.length === 0) return
   throw usageError(
-    `--from can't write to ${root}: ${cluster} must keep its own ${formatFullList(affectedPaths)}.`,
+    `--from can't write to ${targetPath}: ${clusterName} must keep its own ${formatFullList(affectedPaths)}.`,
     suggest`restore only your application's part:  --only path:/PATH`,
     suggest`or make a copy elsewhere:  --into /PATH`,
   )
 }
 
 /** Returns the id in the named backup, else in the newest one that can be read. */
-async function findClusterId(store: Store, cluster: string, backupId: string): Promise<string> {
-  const backups: string[] = []
-  for await (const { key } of store.list(`${cluster}/`)) {
-    const [, backup = '', object] = key.split('/')
-    if (isBackupId(backup) && object === manifestFileName) backups.push(backup)
+async function findClusterId(store: Store, clusterName: string, backupId: string): Promise<string> {
+  const backupIds: string[] = []
+  for await (const { key } of store.list(`${clusterName}/`)) {
+    const [, listedBackupId = '', objectName] = key.split('/')
+    if (isBackupId(listedBackupId) && objectName === manifestFileName) backupIds.push(listedBackupId)
   }
-  for (const backup of backups.includes(backupId) ? [backupId, ...backups] : backups.toSorted().toReversed()) {
-    const result = await readManifest(store, cluster, backup)
-    if ('manifest' in result) return result.manifest.cluster.id
+  for (const backup of backupIds.includes(backupId) ? [backupId, ...backupIds] : backupIds.toSorted().toReversed()) {
+    const manifestResult = await readManifest(store, clusterName, backup)
+    if ('manifest' in manifestResult) return manifestResult.manifest.cluster.id
   }
   throw new DcosctlError('CHECK_FAILED', {
-    what: `There is no backup of ${cluster} in ${store.where}.`,
+    what: `There is no backup of ${clusterName} in ${store.where}.`,
     state: 'Nothing was changed.',
-    next: [suggest`name its store in the cluster file:  restoreFrom: { ${cluster}: { s3: { bucket: NAME } } }`],
+    next: [suggest`name its store in the cluster file:  restoreFrom: { ${clusterName}: { s3: { bucket: NAME } } }`],
   })
 }
 
 /** Makes the suggested commands fit: `restore` gets `--from`, and `backup` would act on this cluster's own backups. */
-export function adaptSuggestionsToOtherCluster(error: unknown, name: string): unknown {
-  const failure = toUserFacingError(error)
-  if (!(failure instanceof DcosctlError)) return error
-  const isDcosctl = ([program, command]: readonly string[], subcommand: string): boolean =>
-    program === 'dcosctl' && command === subcommand
-  const addFrom = (args: readonly string[]): readonly string[] =>
-    isDcosctl(args, 'restore') && args[2]?.startsWith('-') === false
-      ? args.toSpliced(3, 0, ...shell`--from ${name}`.args)
+export function adaptSuggestionsToOtherCluster(error: unknown, otherClusterName: string): unknown {
+  const userFacingError = toUserFacingError(error)
+  if (!(userFacingError instanceof DcosctlError)) return error
+  const isDcosctlCommand = ([program, firstArgument]: readonly string[], wantedCommand: string): boolean =>
+    program === 'dcosctl' && firstArgument === wantedCommand
+  const addFromFlag = (args: readonly string[]): readonly string[] =>
+    isDcosctlCommand(args, 'restore') && args[2]?.startsWith('-') === false
+      ? args.toSpliced(3, 0, ...shell`--from ${otherClusterName}`.args)
       : args
-  return failure.withSuggestions(
-    failure.next
-      .filter(suggestion => !isDcosctl(getSuggestedArgs(suggestion), 'backup'))
-      .map(suggestion => changeSuggestedCommand(suggestion, addFrom)),
+  return userFacingError.withSuggestions(
+    userFacingError.next
+      .filter(suggestion => !isDcosctlCommand(getSuggestedArgs(suggestion), 'backup'))
+      .map(suggestion => changeSuggestedCommand(suggestion, addFromFlag)),
   )
 }

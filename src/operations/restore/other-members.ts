@@ -19,12 +19,12 @@ function identify(members: Members = [], connect: ClusterFile['connect']): strin
 const formatPlace = (members: Members = [], connect: ClusterFile['connect']): string =>
   connect ? formatConnectionString(connect) : members.map(({ name, address }) => `${name} (${address})`).join(', ')
 
-export const isBackupFromOtherMembers = (backup: Manifest, { members, connect }: ClusterFile): boolean =>
-  identify(getEnsembleMembers(backup), parseBackupConnectionString(backup)) !== identify(members, connect)
+export const isBackupFromOtherMembers = (manifest: Manifest, { members, connect }: ClusterFile): boolean =>
+  identify(getEnsembleMembers(manifest), parseBackupConnectionString(manifest)) !== identify(members, connect)
 
 export function withDifferentEnsembleWarning(plan: DcosPlan, backup: Manifest, file: ClusterFile): DcosPlan {
   if (!isBackupFromOtherMembers(backup, file)) return plan
-  const [backedUp, current] = [getBackupChroot(backup), getChroot(file)].map(formatChroot)
+  const [backupChroot, current] = [getBackupChroot(backup), getChroot(file)].map(formatChroot)
   return {
     ...plan,
     summary: {
@@ -32,7 +32,7 @@ export function withDifferentEnsembleWarning(plan: DcosPlan, backup: Manifest, f
       lines: [
         `taken from: ${formatPlace(getEnsembleMembers(backup), parseBackupConnectionString(backup)) || 'DC/OS'}`,
         `restored into: ${formatPlace(file.masters, file.connect)}`,
-        ...(backedUp === current ? [] : [`paths were below ${backedUp}, and are restored below ${current}`]),
+        ...(backupChroot === current ? [] : [`paths were below ${backupChroot}, and are restored below ${current}`]),
         ...(plan.summary?.lines ?? []),
       ],
     },

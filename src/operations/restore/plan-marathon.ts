@@ -13,27 +13,27 @@ import { compareApps, planGroupChanges, predictMarathonRejections } from '../app
 import { readBackedUpRootGroup } from '../apps/deploy/load-definition.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from './options.ts'
 
-export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) => {
+export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
-  const group = options.scope.kind === 'marathon' ? options.scope.group : '/'
-  const { where: store } = await ctx.store()
-  const source = pinBackupObjectByName(store, backup, 'marathon/groups.json', options)
-  const backedUp = flattenGroupTree(await readBackedUpRootGroup(ctx, source))
+  const groupId = options.scope.kind === 'marathon' ? options.scope.group : '/'
+  const { where: storeLocation } = await ctx.store()
+  const source = pinBackupObjectByName(storeLocation, manifest, 'marathon/groups.json', options)
+  const backedUpState = flattenGroupTree(await readBackedUpRootGroup(ctx, source))
   const liveState = await fetchLiveMarathonState(ctx)
-  const wanted = appsInGroup(backedUp, group)
-  if (wanted.length === 0) throw emptyGroupError(backup.backup, backedUp, group)
+  const wanted = appsInGroup(backedUpState, groupId)
+  if (wanted.length === 0) throw emptyGroupError(manifest.backup, backedUpState, groupId)
   const { cluster } = ctx.file
-  const groups = planGroupChanges({ ...backedUp, apps: wanted }, liveState, options.how, group)
+  const groups = planGroupChanges({ ...backedUpState, apps: wanted }, liveState, options.how, groupId)
   const settings = withEnforceRoleOfGroups(liveState.settings, groups.before)
-  const comparisons = compareApps(wanted, appsInGroup(liveState, group), settings)
-  const kind = wanted.find(({ id }) => id === group)?.kind ?? 'group'
+  const comparisons = compareApps(wanted, appsInGroup(liveState, groupId), settings)
+  const targetKind = wanted.find(({ id }) => id === groupId)?.kind ?? 'group'
   return buildDeployAppsPlan(comparisons, {
     cluster,
     mode: options.how,
     accepted: options.accepted,
     timeouts: getGateTimeouts(ctx.file),
     runbook: 'restore-marathon',
-    title: `Restore ${group === '/' ? 'all Marathon apps' : `the Marathon ${kind} ${group}`} on ${cluster.name} from ${backup.backup} (${options.how})`,
+    title: `Restore ${groupId === '/' ? 'all Marathon apps' : `the Marathon ${targetKind} ${groupId}`} on ${cluster.name} from ${manifest.backup} (${options.how})`,
     origin: 'the backup',
     sourceOf: () => source,
     groups,
@@ -41,11 +41,11 @@ export const planMarathonRestore: RestorePlanner = async (ctx, backup, options) 
   })
 }
 
-const appsInGroup = ({ apps }: AppsAndGroups, group: string): readonly AppOrPod[] =>
-  apps.filter(({ id }) => isWithinGroup(id, group))
+const appsInGroup = ({ apps }: AppsAndGroups, groupId: string): readonly AppOrPod[] =>
+  apps.filter(({ id }) => isWithinGroup(id, groupId))
 
-const emptyGroupError = (backup: string, backedUp: AppsAndGroups, group: string) =>
+const emptyGroupError = (backupName: string, backedUpState: AppsAndGroups, groupId: string) =>
   refusedError(
-    `${backup} has no app and no pod in ${group} of Marathon.`,
-    `groups in it:  ${formatShortList(backedUp.groups.map(({ id }) => id))}`,
+    `${backupName} has no app and no pod in ${groupId} of Marathon.`,
+    `groups in it:  ${formatShortList(backedUpState.groups.map(({ id }) => id))}`,
   )

@@ -81,8 +81,8 @@ export async function planRestore(
     )
   }
   const { only, at = null, into = null, how, node = null, identity, accept = [], reason = '' } = flags
-  const warning = formatUnknownAcceptValueWarning(accept)
-  if (warning !== undefined) writeStderr(`${warning}\n`)
+  const unknownRiskWarning = formatUnknownAcceptValueWarning(accept)
+  if (unknownRiskWarning !== undefined) writeStderr(`${unknownRiskWarning}\n`)
   const { user } = whoami()
   return planRestoreFromRequest(
     ctx,
@@ -100,7 +100,7 @@ export async function planRestore(
       ...(flags.from !== undefined && { otherCluster: flags.from }),
       ...toApplicationChoices(flags),
     },
-    accept.map(risk => ({ what: risk, by: user, reason })),
+    accept.map(riskName => ({ what: riskName, by: user, reason })),
   )
 }
 
@@ -147,9 +147,9 @@ export async function planRestoreFromRequest(
   }
   const request = { ...from, backup: from.backup }
   if (otherCluster === undefined) return planFromBackup(ctx, ctx, request, options)
-  const owner = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, options)
+  const ownerContext = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, options)
   const accepted = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], acceptedRisks)
-  const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), owner, request, options).catch(
+  const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), ownerContext, request, options).catch(
     (error: unknown) => {
       throw adaptSuggestionsToOtherCluster(error, otherCluster)
     },
@@ -157,22 +157,22 @@ export async function planRestoreFromRequest(
   return { ...plan, accepted: [...accepted, ...plan.accepted] }
 }
 
-/** @param owner the context of the cluster that the backup is of */
+/** @param ownerContext the context of the cluster that the backup is of */
 async function planFromBackup(
   ctx: ClusterContext,
-  owner: ClusterContext,
+  ownerContext: ClusterContext,
   request: RestoreRequest & { readonly backup: string },
   options: RestoreOptions,
 ): Promise<DcosPlan> {
   const { scope, accepted: acceptedRisks } = options
   const attempt = toRestoreAttempt(request)
-  const { manifest: backup, accepted } = await loadTrustedBackup(owner, request.backup, acceptedRisks, {
+  const { manifest: backup, accepted } = await loadTrustedBackup(ownerContext, request.backup, acceptedRisks, {
     lacksAgeKey: options.identity === undefined,
   }).catch(async (error: unknown) => {
     const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
-    throw failure instanceof DcosctlError ? await withRestoreAlternatives(owner, attempt, failure) : error
+    throw failure instanceof DcosctlError ? await withRestoreAlternatives(ownerContext, attempt, failure) : error
   })
-  const doubts = await checkBackupRestorable(owner, attempt, backup)
+  const doubts = await checkBackupRestorable(ownerContext, attempt, backup)
   const plannerRisks = acceptedRisks.filter(({ what }) => scope.kind === 'iam' && what === unsavedIamAcceptFlagValue)
   const planner = getRestoreStrategyForClusterKind(ctx).planners?.[scope.kind] ?? restorePlanners[scope.kind]
   const basePlan = await planner(ctx, backup, {
@@ -181,15 +181,15 @@ async function planFromBackup(
     acceptedRisks,
     forApplications: request,
   }).catch(async (error: unknown) => {
-    throw await explainRestoreFailure(owner, attempt, backup, error)
+    throw await explainRestoreFailure(ownerContext, attempt, backup, error)
   })
-  const notRestored = owner === ctx ? describeWhatIsNotRestored(backup, scope.kind, request) : []
-  const reportNotes = [...(basePlan.reportNotes ?? []), ...notRestored.map(toStoredSuggestion)]
+  const notRestoredNotes = ownerContext === ctx ? describeWhatIsNotRestored(backup, scope.kind, request) : []
+  const reportNotes = [...(basePlan.reportNotes ?? []), ...notRestoredNotes.map(toStoredSuggestion)]
   const plan = { ...basePlan, notes: [...doubts, ...basePlan.notes], ...(reportNotes.length > 0 && { reportNotes }) }
   return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...request, backup: backup.backup } }
 }
 
-type Rebuild = (ctx: ClusterContext, node: string, accepted: RestoreOptions['accepted']) => Promise<DcosPlan>
+type Rebuild = (ctx: ClusterContext, node: string, acceptedRisks: RestoreOptions['accepted']) => Promise<DcosPlan>
 
 const rebuilds: { readonly [W in RestoreScope['kind']]?: Rebuild } = {
   zookeeper: planZookeeperRebuild,
@@ -206,8 +206,8 @@ async function planRebuildFromOtherMasters(
   options: RestoreOptions,
 ): Promise<DcosPlan | undefined> {
   const { node, scope, accepted } = options
-  const rebuild = node === undefined ? undefined : rebuilds[scope.kind]
-  if (node === undefined || !rebuild) return undefined
+  const planRebuild = node === undefined ? undefined : rebuilds[scope.kind]
+  if (node === undefined || !planRebuild) return undefined
   assertClusterHasFeature(
     ctx.file,
     'shell',
@@ -221,8 +221,8 @@ async function planRebuildFromOtherMasters(
       `There is no ${getMasterOrMemberNoun(ctx)} ${node} in ${ctx.file.cluster.name}.`,
       `one of these:  ${masters.join(', ')}`,
     )
-  const plan = await rebuild(ctx, node, accepted)
+  const plan = await planRebuild(ctx, node, accepted)
   if (backupName === null) return plan
-  const unusedNote = `The backup you named (${backupName}) is not used: ${node} gets its data from the other ${getMasterOrMemberNoun(ctx)}s.`
-  return { ...plan, notes: [unusedNote, ...plan.notes] }
+  const unusedBackupNote = `The backup you named (${backupName}) is not used: ${node} gets its data from the other ${getMasterOrMemberNoun(ctx)}s.`
+  return { ...plan, notes: [unusedBackupNote, ...plan.notes] }
 }

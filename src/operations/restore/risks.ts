@@ -23,9 +23,9 @@ export function requireAccepted(risks: readonly Risk[], accepted: readonly Accep
 
 export function risksNotAcceptedError(openRisks: readonly Risk[], accepted: readonly AcceptedRisk[]): DcosctlError {
   const names = [...new Set(openRisks.map(({ name }) => name))]
-  const flags = names.map(name => shell`--accept ${name}`)
+  const acceptFlags = names.map(name => shell`--accept ${name}`)
   return refusedError(
     openRisks.map(({ description }) => description),
-    suggest`if you accept that, add:  ${flags} ${accepted.length === 0 ? shell`--reason '…'` : []}`,
+    suggest`if you accept that, add:  ${acceptFlags} ${accepted.length === 0 ? shell`--reason '…'` : []}`,
   ).withMissingFlags(...names.map(value => ({ name: 'accept', value })))
 }

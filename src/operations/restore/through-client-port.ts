@@ -19,12 +19,12 @@ type PlannerWithTop = (topZnodes: readonly string[] | undefined) => RestorePlann
 
 /** Makes a plan begin with the servers and what they hold. Nothing else tells the operator that they are the right ones. */
 const withServersShown =
-  (planner: PlannerWithTop): RestorePlanner =>
-  async (ctx, backup, options) => {
+  (createPlanner: PlannerWithTop): RestorePlanner =>
+  async (ctx, manifest, options) => {
     const topZnodes = await listTopLevelZnodes(ctx)
-    const plan = await planner(topZnodes)(ctx, backup, options)
-    const servers = await Promise.all(ctx.file.masters.map(server => describeServer(ctx, server)))
-    const lines = [...servers, describeTop(formatChroot(getChroot(ctx.file)), topZnodes)]
+    const plan = await createPlanner(topZnodes)(ctx, manifest, options)
+    const serverLines = await Promise.all(ctx.file.masters.map(server => describeServer(ctx, server)))
+    const lines = [...serverLines, describeTop(formatChroot(getChroot(ctx.file)), topZnodes)]
     return {
       ...plan,
       summary: { title: "Make sure that these are the right servers: dcosctl can't identify them", lines },
@@ -40,14 +40,14 @@ export const planPathRestoreBelowChroot: RestorePlanner = withServersShown(
 /** Plans `--only zookeeper` as a restore of the path `/`. Running servers can't be given other files this way. */
 export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
   (top = []) =>
-    async (ctx, backup, options) => {
+    async (ctx, manifest, options) => {
       rejectInapplicableRestoreOptions(options, ['into', 'node'])
-      const pathCommand = shell`dcosctl restore ${backup.backup} --only path:`
-      const backedUp = getBackupChroot(backup)
+      const pathCommand = shell`dcosctl restore ${manifest.backup} --only path:`
+      const backedUp = getBackupChroot(manifest)
       const currentChroot = getChroot(ctx.file)
       if (backedUp !== currentChroot)
         throw refusedError(
-          `${backup.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(currentChroot)}.`,
+          `${manifest.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(currentChroot)}.`,
           ...suggestRestoresBetweenChroots(pathCommand, backedUp, currentChroot, options.otherCluster !== undefined),
         )
       if (top.length > 0)
@@ -57,31 +57,31 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
           suggest`create what is missing:  ${pathCommand}/ --plan`,
           suggest`or also undo what has changed since:  ${pathCommand}/ --how mirror --plan`,
         )
-      return planSubtreeRestore(ctx, backup, { ...options, scope: { kind: 'path', path: '/' }, how: 'overwrite' })
+      return planSubtreeRestore(ctx, manifest, { ...options, scope: { kind: 'path', path: '/' }, how: 'overwrite' })
     },
 )
 
 /** First suggests what leaves each znode at its path on the server, if one chroot is below the other. */
 function suggestRestoresBetweenChroots(
   pathCommand: ShellCommand,
-  backedUp: string,
+  backupChroot: string,
   currentChroot: string,
   isOfOtherCluster: boolean,
 ): readonly Suggestion[] {
   const move = suggest`put all of it below ${formatChroot(currentChroot)}:  ${pathCommand}/ --plan`
   // Where it was may be where production still runs.
   if (isOfOtherCluster) return [move]
-  if (currentChroot.startsWith(`${backedUp}/`))
+  if (currentChroot.startsWith(`${backupChroot}/`))
     return [
-      suggest`if it has ${currentChroot}, restore only that:  ${pathCommand}${currentChroot.slice(backedUp.length)} --into / --plan`,
+      suggest`if it has ${currentChroot}, restore only that:  ${pathCommand}${currentChroot.slice(backupChroot.length)} --into / --plan`,
       prefixSuggestion('or ', move),
     ]
-  if (backedUp.startsWith(`${currentChroot}/`))
+  if (backupChroot.startsWith(`${currentChroot}/`))
     return [
-      suggest`put it where it was:  ${pathCommand}/ --into ${backedUp.slice(currentChroot.length)} --plan`,
+      suggest`put it where it was:  ${pathCommand}/ --into ${backupChroot.slice(currentChroot.length)} --plan`,
       prefixSuggestion('or ', move),
     ]
-  return [`to put it where it was, end the connection string with ${backedUp}`, prefixSuggestion('or ', move)]
+  return [`to put it where it was, end the connection string with ${backupChroot}`, prefixSuggestion('or ', move)]
 }
 
 const describeServer = (
@@ -94,7 +94,7 @@ const describeServer = (
     (error: unknown) => `${address}: ${toPrintableLine(errorMessage(error))}`,
   )
 
-function describeTop(root: string, top: readonly string[] | undefined): string {
-  if (!top) return `${root} does not exist, and is created; anybody may write to it until / is restored`
-  return top.length === 0 ? `${root} is empty` : `${root} holds ${formatShortList(top.map(toPrintableLine))}`
+function describeTop(chroot: string, top: readonly string[] | undefined): string {
+  if (!top) return `${chroot} does not exist, and is created; anybody may write to it until / is restored`
+  return top.length === 0 ? `${chroot} is empty` : `${chroot} holds ${formatShortList(top.map(toPrintableLine))}`
 }

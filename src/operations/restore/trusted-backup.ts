@@ -33,8 +33,8 @@ export const acceptableRisks = [
 /**
  * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.
  */
-export function formatUnknownAcceptValueWarning(accept: readonly string[]): string | undefined {
-  const unknownNames = accept.filter(name => !acceptableRisks.includes(name))
+export function formatUnknownAcceptValueWarning(acceptValues: readonly string[]): string | undefined {
+  const unknownNames = acceptValues.filter(name => !acceptableRisks.includes(name))
   if (unknownNames.length === 0) return undefined
   return `There is no risk called ${unknownNames.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`
 }
@@ -52,7 +52,7 @@ interface TrustedBackup {
 export async function loadTrustedBackup(
   ctx: ClusterContext,
   backupName: string,
-  accepted: readonly AcceptedRisk[],
+  acceptedRisks: readonly AcceptedRisk[],
   { lacksAgeKey = false }: { readonly lacksAgeKey?: boolean } = {},
 ): Promise<TrustedBackup> {
   const { cluster } = ctx.file
@@ -63,10 +63,10 @@ export async function loadTrustedBackup(
     ...getSignatureRisks(signature),
     ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
   ]
-  const openRisks = risks.filter(({ name }) => !isAccepted(accepted, name))
+  const openRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
   if (openRisks.length === 0)
-    return { manifest, accepted: accepted.filter(({ what }) => risks.some(({ name }) => name === what)) }
-  const flags = openRisks.map(({ name }) => shell`--accept ${name}`)
+    return { manifest, accepted: acceptedRisks.filter(({ what }) => risks.some(({ name }) => name === what)) }
+  const acceptFlags = openRisks.map(({ name }) => shell`--accept ${name}`)
   const refusal = new DcosctlError('REFUSED', {
     what: `${manifest.backup} can't be trusted: ${openRisks.map(({ description }) => description).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
@@ -74,7 +74,7 @@ export async function loadTrustedBackup(
       ...(signature.by === 'trusted'
         ? []
         : [suggest`if you know that it is yours, sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]),
-      suggest`or accept it this once:  ${flags} --reason '…'`,
+      suggest`or accept it this once:  ${acceptFlags} --reason '…'`,
     ],
     missingFlags: openRisks.map(({ name }) => ({ name: 'accept', value: name })),
   })
@@ -83,10 +83,10 @@ export async function loadTrustedBackup(
     : refusal
 }
 
-function getSignatureRisks(signature: SignatureStatus): readonly Risk[] {
-  if (signature.by === 'trusted') return []
-  const name = signature.by === 'nobody' ? 'unsigned-backup' : signature.by
-  return [{ name, description: `it is ${formatSignatureStatus(signature)}` }]
+function getSignatureRisks(signatureStatus: SignatureStatus): readonly Risk[] {
+  if (signatureStatus.by === 'trusted') return []
+  const name = signatureStatus.by === 'nobody' ? 'unsigned-backup' : signatureStatus.by
+  return [{ name, description: `it is ${formatSignatureStatus(signatureStatus)}` }]
 }
 
 const unencryptedRisk: Risk = {

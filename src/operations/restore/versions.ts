@@ -20,15 +20,15 @@ interface CurrentAndBackupDcosVersions {
  */
 export async function requireMatchingDcosVersion(
   ctx: ClusterContext,
-  backup: Manifest,
+  manifest: Manifest,
   identity: string | undefined,
 ): Promise<CurrentAndBackupDcosVersions> {
-  const [now, taken] = await Promise.all([getMastersDcosVersion(ctx), readBackupDcosVersions(ctx, backup, identity)])
+  const [now, taken] = await Promise.all([getMastersDcosVersion(ctx), readBackupDcosVersions(ctx, manifest, identity)])
   const verdict = checkDcosVersionAllowsRestore([now], taken)
   if (verdict.can !== 'no') return { now, backupVersion: taken[0] }
   throw refusedError(
-    `${backup.backup} ${verdict.why}. Both versions must be the same.`,
-    suggest`see what it can still restore:  dcosctl backup show ${backup.backup}`,
+    `${manifest.backup} ${verdict.why}. Both versions must be the same.`,
+    suggest`see what it can still restore:  dcosctl backup show ${manifest.backup}`,
     suggest`see what the others can restore:  dcosctl backup list`,
   )
 }

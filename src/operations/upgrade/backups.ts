@@ -35,39 +35,39 @@ import { type Store, StoreError } from '../../store/store.ts'
 export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backup'> = {
   // A backup that already exists still has to be verified, so it is never `in-place`.
   async probe(action, ctx, stepContext) {
-    const name = getRecordedName(stepContext, stepContext.part)
-    if (name === undefined) return 'absent'
-    const lookups = await findBackupInStores(listTargetStores(ctx, action, stepContext), name)
-    return lookups.some(isCommitted) ? 'under-way' : 'absent'
+    const backupName = getRecordedName(stepContext, stepContext.part)
+    if (backupName === undefined) return 'absent'
+    const storeLookups = await findBackupInStores(listTargetStores(ctx, action, stepContext), backupName)
+    return storeLookups.some(isCommitted) ? 'under-way' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
-    const places = listTargetStores(ctx, action, stepContext)
+    const storeContexts = listTargetStores(ctx, action, stepContext)
     const earlier = getRecordedName(stepContext, stepContext.part)
     if (earlier !== undefined) {
-      const lookups = await findBackupInStores(places, earlier)
-      const existingCopy = lookups.find(isCommitted)
+      const storeLookups = await findBackupInStores(storeContexts, earlier)
+      const existingCopy = storeLookups.find(isCommitted)
       if (existingCopy) return checkBackup(ctx, await existingCopy.place.store(), earlier)
       // Delete what the earlier attempt wrote. Ignore failures, because prune deletes incomplete backups later.
-      for (const { place } of lookups.filter(({ found }) => found))
+      for (const { place } of storeLookups.filter(({ found }) => found))
         await deleteIncompleteBackup(await place.store(), getBackupFolder(ctx.file.cluster, earlier)).catch(() => {})
     }
-    const failures: string[] = []
-    for (const storeCtx of places) {
+    const storeFailures: string[] = []
+    for (const storeCtx of storeContexts) {
       const { trackedCtx, failure } = trackStoreErrors(storeCtx)
       try {
-        const storeError = places.length > 1 && (await probeStore(trackedCtx))
+        const storeError = storeContexts.length > 1 && (await probeStore(trackedCtx))
         if (storeError) throw storeError
         return await takeBackupIn(trackedCtx, action, stepContext)
       } catch (error) {
-        if (places.length === 1 || !failure() || error instanceof StepInDoubtError || stepContext.signal.aborted)
+        if (storeContexts.length === 1 || !failure() || error instanceof StepInDoubtError || stepContext.signal.aborted)
           throw error
-        const reason = `store ${getStoreName(storeCtx)} can't be used: ${errorMessage(error)}`
-        failures.push(reason)
-        stepContext.log(reason, 'warning')
+        const storeFailure = `store ${getStoreName(storeCtx)} can't be used: ${errorMessage(error)}`
+        storeFailures.push(storeFailure)
+        stepContext.log(storeFailure, 'warning')
       }
     }
-    throw new OperationError(failures.join('; '))
+    throw new OperationError(storeFailures.join('; '))
   },
 }
 
@@ -79,15 +79,15 @@ function listTargetStores(
   { store }: ActionOf<'take-second-backup'>,
   stepContext: StepContext,
 ): readonly ClusterContext[] {
-  const copies = (stepContext.planned?.() ?? [])
+  const copyStoreNames = (stepContext.planned?.() ?? [])
     .filter(isCopy)
     .flatMap(({ takenBy, to }) => (takenBy === stepContext.part ? to : []))
-  return [{ ...ctx, store: () => openStoreNamedInPlan(ctx, store) }, ...contextsForStores(ctx, copies)]
+  return [{ ...ctx, store: () => openStoreNamedInPlan(ctx, store) }, ...contextsForStores(ctx, copyStoreNames)]
 }
 
 /** Returns a context for each named store, skipping those that are no longer in the cluster file. */
-const contextsForStores = (ctx: ClusterContext, names: readonly string[]): readonly ClusterContext[] =>
-  names.filter(name => listCopyStoreNames(ctx).includes(name)).map(name => getContextForStore(ctx, name))
+const contextsForStores = (ctx: ClusterContext, storeNames: readonly string[]): readonly ClusterContext[] =>
+  storeNames.filter(storeName => listCopyStoreNames(ctx).includes(storeName)).map(name => getContextForStore(ctx, name))
 
 /**
  * Takes and verifies the backup in one store. Each attempt uses a new name, so two stores never hold different backups
@@ -111,8 +111,8 @@ async function takeBackupIn(
  * Returns the backup name that a step recorded in the journal. The name is validated, because it becomes a path in the
  * store.
  */
-const getRecordedName = (stepContext: StepContext, part: PartId): string | undefined =>
-  runNameSchema.optional().parse(stepContext.nameOf?.(part))
+const getRecordedName = (stepContext: StepContext, stepId: PartId): string | undefined =>
+  runNameSchema.optional().parse(stepContext.nameOf?.(stepId))
 
 interface StoreLookup {
   readonly place: ClusterContext
@@ -124,9 +124,9 @@ interface StoreLookup {
 const isCommitted = ({ found }: StoreLookup): boolean => found !== undefined && ('manifest' in found || !found.missing)
 
 /** Looks in one store after the other, until one has the backup. */
-async function findBackupInStores(places: readonly ClusterContext[], name: string): Promise<readonly StoreLookup[]> {
+async function findBackupInStores(contexts: readonly ClusterContext[], name: string): Promise<readonly StoreLookup[]> {
   const lookups: StoreLookup[] = []
-  for (const place of places) {
+  for (const place of contexts) {
     try {
       lookups.push({ place, found: await readManifest(await place.store(), place.file.cluster.name, name) })
     } catch (error) {
@@ -144,26 +144,26 @@ async function findBackupInStores(places: readonly ClusterContext[], name: strin
  */
 async function planFreshBackup(ctx: ClusterContext, { store, encryption }: ActionOf<'take-second-backup'>) {
   const plan = await planBackupByMethod(ctx, { store, encryption, mayLack: true }, {}, whoami().user)
-  const action = listActions(plan).find(action => action.do === 'take-backup')
-  if (!action) throw new OperationError('the plan of a backup has no step that takes it')
-  return action
+  const backupAction = listActions(plan).find(action => action.do === 'take-backup')
+  if (!backupAction) throw new OperationError('the plan of a backup has no step that takes it')
+  return backupAction
 }
 
 /**
  * Checks the named backup, and returns a summary for the journal.
  * @throws OperationError unless this specific backup is good and complete
  */
-async function checkBackup(ctx: ClusterContext, store: Store, name: string): Promise<string> {
+async function checkBackup(ctx: ClusterContext, store: Store, backupName: string): Promise<string> {
   const catalog = await getBackupCatalog(
     { ...ctx, store: async () => store },
     { now: await getSkewCorrectedBackupTime(ctx) },
   )
-  const entry = await catalog.get(name)
-  if (!entry || entry.kind === 'foreign') throw new OperationError(`${name} is not in the store`)
-  const problem = getReasonBackupIsNotGood(entry)
-  if (problem || entry.kind !== 'whole') throw new OperationError(`${name}: ${problem?.why}`)
-  if (entry.gaps.length > 0) throw new OperationError(describeBackupGaps(entry.manifest).join(' '))
-  return `backup ${name}: ${entry.manifest.objects.length} objects, read back and verified`
+  const catalogEntry = await catalog.get(backupName)
+  if (!catalogEntry || catalogEntry.kind === 'foreign') throw new OperationError(`${backupName} is not in the store`)
+  const problem = getReasonBackupIsNotGood(catalogEntry)
+  if (problem || catalogEntry.kind !== 'whole') throw new OperationError(`${backupName}: ${problem?.why}`)
+  if (catalogEntry.gaps.length > 0) throw new OperationError(describeBackupGaps(catalogEntry.manifest).join(' '))
+  return `backup ${backupName}: ${catalogEntry.manifest.objects.length} objects, read back and verified`
 }
 
 export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
@@ -181,11 +181,11 @@ export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
       throw error ?? new OperationError(`${name} is not in the store`)
     }
     if (!('manifest' in found)) throw new OperationError(`${name} can't be read: ${found.problem}`)
-    const results = [
+    const copyResults = [
       ...(place === ctx ? [] : await copyToMain(place, found.manifest)),
       ...(await copyNewBackup(place, found.manifest, to)),
     ]
-    const { what } = describeFailedCopies(results)
+    const { what } = describeFailedCopies(copyResults)
     if (what.length > 0) throw new OperationError([...what, `It is in ${getStoreName(place)}.`].join(' '))
     return `backup ${name}`
   },
@@ -194,11 +194,11 @@ export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
 /**
  * Copies a backup from a fallback store to the main store. The main store failed a moment ago, so it is tested first.
  */
-async function copyToMain(source: ClusterContext, manifest: Manifest): Promise<readonly BackupCopyResult[]> {
-  const error = await probeStore(getContextForStore(source, mainStoreName))
+async function copyToMain(sourceContext: ClusterContext, manifest: Manifest): Promise<readonly BackupCopyResult[]> {
+  const error = await probeStore(getContextForStore(sourceContext, mainStoreName))
   return error
     ? [{ ...toFailedCopyResult(mainStoreName, error), backup: manifest.backup }]
-    : copyNewBackup(source, manifest, [mainStoreName])
+    : copyNewBackup(sourceContext, manifest, [mainStoreName])
 }
 
 /**

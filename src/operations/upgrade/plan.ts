@@ -46,24 +46,24 @@ export interface UpgradeFlags extends TaskLossFlags {
  * Returns the plan for `dcosctl upgrade`.
  * @throws DcosctlError USAGE or REFUSED
  */
-export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, userName: string): Promise<DcosPlan> {
+export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, operatorName: string): Promise<DcosPlan> {
   const { file } = ctx
-  const url = getScriptUrl(ctx, flags)
+  const scriptUrl = getScriptUrl(ctx, flags)
   const facts = await discoverClusterWithAgents(ctx)
   const store = await ctx.store()
-  const script = await fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', url, flags.to)
-  const accepted = checkScript(facts, script, flags, userName)
+  const script = await fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', scriptUrl, flags.to)
+  const scriptRisks = checkScript(facts, script, flags, operatorName)
   const isUpgraded = (version: string | undefined): boolean => version === script.to && script.from !== script.to
   const stopped = facts.agents.filter(({ version }) => !isUpgraded(version))
-  const loss = await planTaskLoss(ctx, { stopped, reinstalls: true }, flags, userName)
+  const taskLoss = await planTaskLoss(ctx, { stopped, reinstalls: true }, flags, operatorName)
   const plan = buildUpgradePlan(facts, {
     script,
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: file.encryption ?? 'none' }),
     copies: listCopyStoreNames(ctx),
     agents: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
     timeouts: getGateTimeouts(file),
-    accepted: [...accepted, ...loss.accepted],
-    tasks: loss.tasks,
+    accepted: [...scriptRisks, ...taskLoss.accepted],
+    tasks: taskLoss.tasks,
     inMaintenance: (await findAgentsInMaintenance(ctx)).map(({ node }) => node),
     unreachable: await findUnreachableIds(ctx),
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
@@ -73,7 +73,7 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, user
     await addSkippedAgentsNote(ctx, plan),
     new Set(upgradedNodes.map(({ name }) => name)),
   )
-  return addSigningKeyNoteToPlan(ctx, { ...estimatedPlan, madeFrom: { command: 'upgrade', scriptUrl: url } })
+  return addSigningKeyNoteToPlan(ctx, { ...estimatedPlan, madeFrom: { command: 'upgrade', scriptUrl } })
 }
 
 async function findUnreachableIds(ctx: ClusterContext): Promise<ClusterBaseline['unreachable']> {
@@ -98,15 +98,15 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     }),
   ])
   const notes: string[] = []
-  checkUpgradePath(script.from, script.to, (risk, reason) => {
-    notes.push(`${reason} The upgrade will need --accept ${risk}.`)
-    return { what: risk, by: '', reason: '' }
+  checkUpgradePath(script.from, script.to, (riskName, refusalMessage) => {
+    notes.push(`${refusalMessage} The upgrade will need --accept ${riskName}.`)
+    return { what: riskName, by: '', reason: '' }
   })
-  const names = agents.map(({ name }) => name).toSorted(compareNamesNaturally)
+  const agentNames = agents.map(({ name }) => name).toSorted(compareNamesNaturally)
   return buildUpgradeRehearsalPlan({
     cluster: ctx.file.cluster,
     masters,
-    agents: names,
+    agents: agentNames,
     script,
     store: store.where,
     notes,
@@ -133,9 +133,9 @@ async function fetchUpgradeScript(
   url: string,
   to: string | undefined,
 ): Promise<PinnedUpgradeScript> {
-  let text: string
+  let scriptText: string
   try {
-    text = await fetchScriptViaNode(await ctx.hosts.host(node), url)
+    scriptText = await fetchScriptViaNode(await ctx.hosts.host(node), url)
   } catch (error) {
     throw new DcosctlError('REFUSED', {
       what: `${node} can't download the upgrade script: ${errorMessage(error)}.`,
@@ -144,7 +144,7 @@ async function fetchUpgradeScript(
       cause: error,
     })
   }
-  const versions = parseUpgradeScriptVersions(text)
+  const versions = parseUpgradeScriptVersions(scriptText)
   if (!versions) {
     throw refusedError(
       `${url} is not a node upgrade script: it contains no versions.`,
@@ -152,10 +152,10 @@ async function fetchUpgradeScript(
     )
   }
   if (to !== undefined && to !== versions.to) throw refusedError(`The script upgrades to ${versions.to}, not to ${to}.`)
-  const script = { url, sha256: sha256Hex(text), ...versions }
-  if (versions.from !== versions.to) return script
-  const packages = hashUpgradeScriptPackageIds(text)
-  if (packages !== undefined) return { ...script, packages }
+  const pinnedScript = { url, sha256: sha256Hex(scriptText), ...versions }
+  if (versions.from !== versions.to) return pinnedScript
+  const packages = hashUpgradeScriptPackageIds(scriptText)
+  if (packages !== undefined) return { ...pinnedScript, packages }
   throw refusedError(
     `${url} installs a new configuration of ${versions.to}, but names no packages: nobody could tell which nodes have it.`,
     'generate it again on the bootstrap node, with --generate-node-upgrade-script',
@@ -167,23 +167,23 @@ function checkScript(
   { masters, agents }: ClusterFacts,
   script: PinnedUpgradeScript,
   flags: UpgradeFlags,
-  userName: string,
+  operatorName: string,
 ): readonly AcceptedRisk[] {
-  const otherVersions = [...masters, ...agents].filter(
+  const mismatchedNodes = [...masters, ...agents].filter(
     ({ version }) => version !== script.from && version !== script.to,
   )
-  if (otherVersions.length > 0) {
-    const mismatches = otherVersions.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
+  if (mismatchedNodes.length > 0) {
+    const mismatchTexts = mismatchedNodes.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)
     throw refusedError(
-      `The script upgrades from ${script.from}, but ${formatShortList(mismatches)}.`,
+      `The script upgrades from ${script.from}, but ${formatShortList(mismatchTexts)}.`,
       'generate a script for the version that is running now',
     )
   }
-  const accept = createRiskAcceptanceChecker(flags, userName)
-  const outage =
+  const accept = createRiskAcceptanceChecker(flags, operatorName)
+  const outageWarning =
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [
     ...checkUpgradePath(script.from, script.to, accept),
-    ...(masters.length === 1 ? [accept('single-master-outage', outage)] : []),
+    ...(masters.length === 1 ? [accept('single-master-outage', outageWarning)] : []),
   ]
 }

@@ -14,26 +14,26 @@ export interface AcceptRiskFlagValues {
 
 /**
  * Returns the operator's acceptance of the risk `riskName`.
- * @throws DcosctlError REFUSED with `refusal` and the alternatives in `suggestions`, if it was not accepted
+ * @throws DcosctlError REFUSED with `refusalMessage` and the alternatives in `suggestions`, if it was not accepted
  */
 export type RiskAcceptanceChecker = (
   riskName: string,
-  refusal: string,
+  refusalMessage: string,
   ...suggestions: readonly Suggestion[]
 ) => AcceptedRisk
 
 export const createRiskAcceptanceChecker =
   (flags: AcceptRiskFlagValues, userName: string): RiskAcceptanceChecker =>
-  (risk, refusal, ...suggestions) => {
-    const priorAcceptance = flags.accepted?.find(acceptance => acceptance.what === risk)
+  (riskName, refusalMessage, ...suggestions) => {
+    const priorAcceptance = flags.accepted?.find(acceptance => acceptance.what === riskName)
     if (priorAcceptance) return priorAcceptance
-    if (flags.accept?.includes(risk) && flags.reason) return { what: risk, by: userName, reason: flags.reason }
-    const acceptText = risk.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
+    if (flags.accept?.includes(riskName) && flags.reason) return { what: riskName, by: userName, reason: flags.reason }
+    const acceptText = riskName.endsWith('outage') ? 'accept the outage' : 'or accept the risk'
     throw refusedError(
-      refusal,
+      refusalMessage,
       ...suggestions,
-      suggest`${acceptText}:  --accept ${risk} --reason '…'`,
-    ).withMissingFlags(toAcceptFlag(risk))
+      suggest`${acceptText}:  --accept ${riskName} --reason '…'`,
+    ).withMissingFlags(toAcceptFlag(riskName))
   }
 
 /**

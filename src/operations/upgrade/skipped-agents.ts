@@ -18,8 +18,8 @@ export async function addSkippedAgentsNote(
   stillListed: readonly NodeName[] = [],
 ): Promise<DcosPlan> {
   const lostAgents = (await fetchAgents(ctx)).unreachable > 0 ? await findUnreachableAgents(ctx) : []
-  const names = [...stillListed, ...lostAgents.filter(({ deactivated }) => deactivated).map(getLostAgentName)]
-  if (names.length === 0) return plan
-  const note = `Skipped, because out of service and unreachable: ${formatShortList(names)}.`
+  const skippedNames = [...stillListed, ...lostAgents.filter(({ deactivated }) => deactivated).map(getLostAgentName)]
+  if (skippedNames.length === 0) return plan
+  const note = `Skipped, because out of service and unreachable: ${formatShortList(skippedNames)}.`
   return { ...addNotes(plan, [changeNote(note)]), reportNotes: [...(plan.reportNotes ?? []), note] }
 }

@@ -47,16 +47,16 @@ export async function planTaskLoss(
     allTasks.filter(task => getTaskOutcome(task) === 'running'),
     ({ agentId }) => agentId,
   )
-  const tasksByNode = await mapParallel(stopped, maxParallelNodes, async ({ name, id, standing }) => {
+  const endingTaskLists = await mapParallel(stopped, maxParallelNodes, async ({ name, id, standing }) => {
     // The gate waits for tasks that are starting. It also asks again a host that does not answer now.
-    const tasks = (tasksByAgent.get(id) ?? []).filter(
+    const agentTasks = (tasksByAgent.get(id) ?? []).filter(
       ({ state, framework }) => state !== 'TASK_STAGING' || !framework.checkpoints,
     )
     if (standing === 'not active') return []
-    return findEndingTasks(ctx, name, tasks, reinstalls).catch(() => listEndingTasks(name, tasks, undefined))
+    return findEndingTasks(ctx, name, agentTasks, reinstalls).catch(() => listEndingTasks(name, agentTasks, undefined))
   })
-  const ending = tasksByNode.flat()
-  const idsByAgent = new Map([...tasksByAgent].map(([id, tasks]) => [id, toTaskIds(tasks)]))
+  const ending = endingTaskLists.flat()
+  const idsByAgent = new Map([...tasksByAgent].map(([agentId, agentTasks]) => [agentId, toTaskIds(agentTasks)]))
   const { risks, ...acceptance } = flags.savedPlan ? readAcceptance(flags.savedPlan) : accept(ending, flags, userName)
   return { tasks: { idsByAgent, ending, ...acceptance }, accepted: risks }
 }
@@ -65,8 +65,8 @@ type Acceptance = Pick<TaskFacts, 'accepted' | 'acceptedFrameworks'> & { readonl
 
 const riskNames: readonly string[] = [taskLossRisk, laterTaskLossRisk]
 
-function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, userName: string): Acceptance {
-  const givenRisks = riskNames.filter(name => flags.accept?.includes(name))
+function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, operatorName: string): Acceptance {
+  const givenRisks = riskNames.filter(riskName => flags.accept?.includes(riskName))
   if (endingTasks.length === 0 || (givenRisks.length === 0 && flags.plan && flags.out === undefined))
     return { risks: [], accepted: new Map(), acceptedFrameworks: [] }
   if (givenRisks.length === 0)
@@ -77,7 +77,7 @@ function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, userNa
     ).withMissingFlags(toAcceptFlag(taskLossRisk))
   const tasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
   return {
-    risks: givenRisks.map(risk => ({ what: risk, by: userName, reason: flags.reason ?? '' })),
+    risks: givenRisks.map(riskName => ({ what: riskName, by: operatorName, reason: flags.reason ?? '' })),
     accepted: new Map([...tasksByNode].map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
     acceptedFrameworks: givenRisks.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
   }
@@ -85,10 +85,10 @@ function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, userNa
 
 function readAcceptance(savedPlan: DcosPlan): Acceptance {
   const risks = savedPlan.accepted.filter(({ what }) => riskNames.includes(what))
-  const checks = risks.length > 0 ? listChecks(savedPlan).filter(check => check.ask === 'tasks-survive') : []
+  const survivalChecks = risks.length > 0 ? listChecks(savedPlan).filter(check => check.ask === 'tasks-survive') : []
   return {
     risks,
-    accepted: new Map(checks.map(({ node, accepted }) => [node, accepted])),
-    acceptedFrameworks: checks[0]?.acceptedFrameworks ?? [],
+    accepted: new Map(survivalChecks.map(({ node, accepted }) => [node, accepted])),
+    acceptedFrameworks: survivalChecks[0]?.acceptedFrameworks ?? [],
   }
 }

@@ -28,9 +28,9 @@ const repairScript = withVariables(readScript(import.meta, 'scripts/repair.sh'),
 
 export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
   async probe({ node, script }, ctx, stepContext) {
-    const step = await probeNodeScriptState(ctx, node, stepContext)
-    if (step.state === 'running') return 'under-way'
-    if (step.state === 'unclear') return step
+    const scriptState = await probeNodeScriptState(ctx, node, stepContext)
+    if (scriptState.state === 'running') return 'under-way'
+    if (scriptState.state === 'unclear') return scriptState
     const status = await fetchNodeStatus(ctx, node)
     if (status.brokenSwap) return { unclear: formatInterruptedInstall(node, status.brokenSwap), canRepair: true }
     // A reboot finishes an interrupted installation, but doesn't start the services.
@@ -54,28 +54,28 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     }
     const label = 'upgrade script'
     const variables = { base: dcosctlDataDirOnNode, role, ...getDownloadVariables(script) }
-    const text = withVariables(stepContext.repairs ? repairScript : upgradeScript, variables)
-    const result = await runOrReattachNodeScript(ctx, { node, script: text, label }, stepContext)
-    const wasCutOff = result.state === 'lost'
-    const status = await (wasCutOff ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
+    const scriptText = withVariables(stepContext.repairs ? repairScript : upgradeScript, variables)
+    const result = await runOrReattachNodeScript(ctx, { node, script: scriptText, label }, stepContext)
+    const wasInterrupted = result.state === 'lost'
+    const status = await (wasInterrupted ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
     if (status.brokenSwap) {
-      const reason = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(result)}` : ''
-      throw new StepInDoubtError(formatInterruptedInstall(node, status.brokenSwap) + reason, { canRepair: true })
+      const repairSuffix = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(result)}` : ''
+      throw new StepInDoubtError(formatInterruptedInstall(node, status.brokenSwap) + repairSuffix, { canRepair: true })
     }
-    if (wasCutOff && isInstalled(status, script) && status.isStopped) await startStoppedServices(ctx, node)
-    const runs = `${node} runs ${status.version ?? 'an unknown version'}`
+    if (wasInterrupted && isInstalled(status, script) && status.isStopped) await startStoppedServices(ctx, node)
+    const versionText = `${node} runs ${status.version ?? 'an unknown version'}`
     const isThere = isInstalled(status, script)
-    if (result.state === 'ended' && result.exit === 0 && isThere) return runs
-    if (wasCutOff && isThere) return `${runs}; its script was interrupted: ${result.reason}`
+    if (result.state === 'ended' && result.exit === 0 && isThere) return versionText
+    if (wasInterrupted && isThere) return `${versionText}; its script was interrupted: ${result.reason}`
     const configNote = status.version === script.to && !isThere ? ' without the new configuration' : ''
     throw new OperationError(
-      `${describeScriptFailure(label, result)}, and ${runs}${configNote}.${formatLastScriptOutput(result)}`,
+      `${describeScriptFailure(label, result)}, and ${versionText}${configNote}.${formatLastScriptOutput(result)}`,
     )
   },
 }
 
-const isInstalled = (status: NodeStatus, { to, packages }: PinnedUpgradeScript): boolean =>
-  hasInstalled(status, { version: to, packages })
+const isInstalled = (nodeStatus: NodeStatus, { to, packages }: PinnedUpgradeScript): boolean =>
+  hasInstalled(nodeStatus, { version: to, packages })
 
 /** Starts the services that pkgpanda stopped. Its recovery at boot doesn't start them. */
 const startStoppedServices = (ctx: ClusterContext, node: string): Promise<string> =>
@@ -97,8 +97,8 @@ async function waitForBootRecovery(
   const startedAtMs = performance.now()
   let hasLogged = false
   for (;;) {
-    const status = await fetchNodeStatus(ctx, node)
-    if (!status.brokenSwap || performance.now() - startedAtMs > setupTimeoutMs) return status
+    const nodeStatus = await fetchNodeStatus(ctx, node)
+    if (!nodeStatus.brokenSwap || performance.now() - startedAtMs > setupTimeoutMs) return nodeStatus
     if (!hasLogged)
       log(
         `the script was interrupted; waiting up to ${setupTimeoutMs / 1000} s for the boot to finish the installation`,
@@ -109,8 +109,8 @@ async function waitForBootRecovery(
   }
 }
 
-const formatInterruptedInstall = (node: string, sign: string): string =>
-  `the installation of packages was interrupted on ${node} (${sign}), and its services are stopped. dcosctl can repair it`
+const formatInterruptedInstall = (node: string, symptom: string): string =>
+  `the installation of packages was interrupted on ${node} (${symptom}), and its services are stopped. dcosctl can repair it`
 
 /** Returns the variables of cluster/dcos/scripts/node-upgrade-script.sh. */
 export const getDownloadVariables = ({ url, sha256 }: PinnedUpgradeScript): ScriptVariables => ({

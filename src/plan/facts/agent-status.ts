@@ -21,5 +21,5 @@ export const describeDeactivatedAgents = (agents: readonly (Standing & { readonl
   formatShortList(agents.filter(isAgentDeactivated).map(({ name, standing }) => `${name} ${standing}`))
 
 /** Returns a text on the agents that are in maintenance, or an empty string if there are none. */
-export const describeMaintenance = (agents: readonly NodeName[]): string =>
-  agents.length === 0 ? '' : `${formatShortList(agents)} in maintenance, until Mesos' /machine/up`
+export const describeMaintenance = (agentNames: readonly NodeName[]): string =>
+  agentNames.length === 0 ? '' : `${formatShortList(agentNames)} in maintenance, until Mesos' /machine/up`

@@ -23,8 +23,8 @@ export interface HasClusterKind {
 
 export type RecordByClusterKind<T> = { readonly [K in ClusterKindName]: T }
 
-export const selectByClusterKind = <T>({ kind = 'dcos' }: HasClusterKind, table: RecordByClusterKind<T>): T =>
-  table[kind]
+export const selectByClusterKind = <T>({ kind = 'dcos' }: HasClusterKind, valueByKind: RecordByClusterKind<T>): T =>
+  valueByKind[kind]
 
 interface ClusterKindFacts {
   readonly singular: string

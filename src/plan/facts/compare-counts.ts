@@ -33,65 +33,65 @@ export interface ZnodeCountComparison extends MemberComparison {
 
 export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: readonly Voter[]): ZnodeCountComparison {
   const latest = new Map(rounds.flat().map(sample => [sample.name, sample]))
-  const gaps = (a: NodeName, b: NodeName) => listGaps(rounds, a, b)
+  const listMemberGaps = (memberA: NodeName, memberB: NodeName) => listGaps(rounds, memberA, memberB)
   // Since 3.5 there is /zookeeper/config, which a member of 3.4 may or may not have.
   const tolerance = new Set([...latest.values()].map(({ version }) => version?.startsWith('3.4.'))).size > 1 ? 1 : 0
-  const isSame = (a: NodeName, b: NodeName) => gaps(a, b).some(gap => Math.abs(gap) <= tolerance)
+  const isSame = (memberA: NodeName, b: NodeName) => listMemberGaps(memberA, b).some(gap => Math.abs(gap) <= tolerance)
 
-  let sets: (readonly NodeName[])[] = []
-  for (const name of latest.keys()) {
-    const matchingSets = sets.filter(set => set.some(peer => isSame(name, peer)))
-    sets = [...sets.filter(set => !matchingSets.includes(set)), [...matchingSets.flat(), name]]
+  let agreeingSets: (readonly NodeName[])[] = []
+  for (const memberName of latest.keys()) {
+    const matchingSets = agreeingSets.filter(memberSet => memberSet.some(peer => isSame(memberName, peer)))
+    agreeingSets = [...agreeingSets.filter(set => !matchingSets.includes(set)), [...matchingSets.flat(), memberName]]
   }
   const allGroups = sortMemberGroups(
-    sets.map(members => ({ members, znodes: Math.max(...members.map(name => latest.get(name)?.znodes ?? 0)) })),
+    agreeingSets.map(members => ({ members, znodes: Math.max(...members.map(name => latest.get(name)?.znodes ?? 0)) })),
     voters,
   )
-  const gapsBetween = (a: MembersWithSameData, b: MembersWithSameData) =>
-    a === b ? [] : a.members.flatMap(member => b.members.map(peer => gaps(member, peer)))
-  const confirmedGap = (a: MembersWithSameData, b: MembersWithSameData) =>
-    gapsBetween(a, b)
+  const listGroupGaps = (groupA: MembersWithSameData, groupB: MembersWithSameData) =>
+    groupA === groupB ? [] : groupA.members.flatMap(member => groupB.members.map(peer => listMemberGaps(member, peer)))
+  const confirmedGap = (groupA: MembersWithSameData, groupB: MembersWithSameData) =>
+    listGroupGaps(groupA, groupB)
       .find(({ length }) => length >= minSightings)
       ?.at(-1)
 
   const baseline =
     allGroups.find(group => allGroups.some(otherGroup => confirmedGap(group, otherGroup) !== undefined)) ?? allGroups[0]
-  const outliers = allGroups.flatMap(group => {
+  const outlierGroups = allGroups.flatMap(group => {
     const gap = baseline && confirmedGap(group, baseline)
     return baseline && gap !== undefined ? [{ members: group.members, text: formatGap(group, baseline, gap) }] : []
   })
-  const isCompared = baseline && (outliers.length > 0 || baseline.members.length > 1 || latest.size === 1)
-  const groups = isCompared ? [baseline, ...outliers].map(({ members }) => members) : []
+  const isCompared = baseline && (outlierGroups.length > 0 || baseline.members.length > 1 || latest.size === 1)
+  const groups = isCompared ? [baseline, ...outlierGroups].map(({ members }) => members) : []
   return {
     groups,
     hasMajority: groups.length > 0 && isMajorityGroup(baseline, voters),
-    differences: outliers.map(({ text }) => text),
+    differences: outlierGroups.map(({ text }) => text),
     notCompared: [...latest.keys()]
-      .filter(name => !groups.flat().includes(name))
+      .filter(memberName => !groups.flat().includes(memberName))
       .map(name => ({ name, reason: 'too many writes to find them at the same zxid' })),
-    isSuspicious: allGroups.some(group => allGroups.some(other => gapsBetween(group, other).flat().length > 0)),
+    isSuspicious: allGroups.some(group => allGroups.some(other => listGroupGaps(group, other).flat().length > 0)),
   }
 }
 
-/** Returns how many more znodes `a` had than `b`, in each round that found them in the same state. */
-function listGaps(rounds: readonly ZnodeCountRound[], a: NodeName, b: NodeName): readonly number[] {
+/** Returns how many more znodes `memberA` had than `memberB`, in each round that found them in the same state. */
+function listGaps(rounds: readonly ZnodeCountRound[], memberA: NodeName, memberB: NodeName): readonly number[] {
   return rounds.flatMap((round, index) => {
-    const sampleA = round.find(({ name }) => name === a)
-    const sampleB = round.find(({ name }) => name === b)
+    const sampleA = round.find(({ name }) => name === memberA)
+    const sampleB = round.find(({ name }) => name === memberB)
     if (!sampleA || !sampleB) return []
-    const gap = sampleA.znodes - sampleB.znodes
-    if (sampleA.zxid === sampleB.zxid) return [gap]
+    const znodeCountGap = sampleA.znodes - sampleB.znodes
+    if (sampleA.zxid === sampleB.zxid) return [znodeCountGap]
     // Until its first write, a new leader reports a zxid that its followers need not have.
     const leader = round.find(({ isLeader }) => isLeader)
-    const isIdle =
+    const isNewLeaderIdle =
       leader && (leader.zxid & 0xffff_ffffn) === 0n && sampleA.zxid <= leader.zxid && sampleB.zxid <= leader.zxid
     const isSettled = ({ name, zxid }: ZnodeCountSample) =>
       rounds[index - 1]?.some(oldSample => oldSample.name === name && oldSample.zxid === zxid)
-    return isIdle && (gap === 0 || (isSettled(sampleA) && isSettled(sampleB))) ? [gap] : []
+    return isNewLeaderIdle && (znodeCountGap === 0 || (isSettled(sampleA) && isSettled(sampleB))) ? [znodeCountGap] : []
   })
 }
 
 function formatGap({ members }: MembersWithSameData, otherGroup: MembersWithSameData, gap: number): string {
-  const amount = `${formatCount(Math.abs(gap), 'znode')} ${gap < 0 ? 'fewer' : 'more'}`
-  return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${amount} than ${formatFullList(otherGroup.members)} at the same zxid`
+  const gapText = `${formatCount(Math.abs(gap), 'znode')} ${gap < 0 ? 'fewer' : 'more'}`
+  return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${gapText} than ${formatFullList(otherGroup.members)} at the same zxid`
 }

@@ -19,15 +19,15 @@ export function sortByDependencies<T extends ItemWithDependencies>(
 ): readonly T[] {
   const sortedItems: T[] = []
   const visitedIds = new Set<string>()
-  const visit = (item: T) => {
+  const visitItem = (item: T) => {
     if (visitedIds.has(item.id)) return
     visitedIds.add(item.id)
     for (const id of item.dependsOn)
-      for (const candidate of allItems)
-        if (candidate.id === id || candidate.id.startsWith(id.endsWith('/') ? id : `${id}/`)) visit(candidate)
+      for (const otherItem of allItems)
+        if (otherItem.id === id || otherItem.id.startsWith(id.endsWith('/') ? id : `${id}/`)) visitItem(otherItem)
     sortedItems.push(item)
   }
-  for (const item of items) visit(item)
+  for (const item of items) visitItem(item)
   const wantedItems = new Set(items)
   return sortedItems.filter(item => wantedItems.has(item))
 }

@@ -58,11 +58,11 @@ export const findDivergedMembers = ({ groups, hasMajority }: MemberComparison): 
 /** Sorts members so that those in the best group of agreeing members come first, and those that differ from it last. */
 export function sortMembersByAgreement(names: readonly NodeName[], { groups }: MemberComparison): readonly NodeName[] {
   if (groups.length < 2) return names
-  const rank = (name: NodeName) => {
-    const index = groups.findIndex(group => group.includes(name))
-    return index === -1 ? 0.5 : index
+  const rankMember = (memberName: NodeName) => {
+    const groupIndex = groups.findIndex(group => group.includes(memberName))
+    return groupIndex === -1 ? 0.5 : groupIndex
   }
-  return names.toSorted((a, b) => rank(a) - rank(b))
+  return names.toSorted((a, b) => rankMember(a) - rankMember(b))
 }
 
 export const formatDisagreement = ({ differences, hasMajority }: MemberComparison): string =>
@@ -70,7 +70,7 @@ export const formatDisagreement = ({ differences, hasMajority }: MemberCompariso
 
 export const formatUncomparedMembers = ({ notCompared }: MemberComparison): string =>
   [...Map.groupBy(notCompared, ({ reason }) => reason)]
-    .map(([reason, group]) => `${formatFullList(group.map(({ name }) => name))} could not be compared (${reason})`)
+    .map(([reason, members]) => `${formatFullList(members.map(({ name }) => name))} could not be compared (${reason})`)
     .join('; ')
 
 export const treeComparisonCheckId = 'zookeeper-same-trees'
@@ -81,7 +81,7 @@ export const treeComparisonCheckId = 'zookeeper-same-trees'
  */
 export function suggestDisagreementFix(comparison: MemberComparison, leader?: NodeName): Suggestion {
   const divergedNames = findDivergedMembers(comparison)
-  const firstToFix = divergedNames.find(name => name === leader) ?? divergedNames[0]
+  const firstToFix = divergedNames.find(memberName => memberName === leader) ?? divergedNames[0]
   if (comparison.isWithoutShell)
     return firstToFix === undefined
       ? 'find out which server has the right data, and name only that one in the connection string for a backup'

@@ -33,28 +33,28 @@ export interface Membership {
 
 export const listRunning = ({ listsByNode }: Membership): readonly NodeName[] => [...listsByNode.keys()]
 
-export function applyMove(state: Membership, { kind, nodes, list }: Move): Membership {
-  const listsByNode = new Map(state.listsByNode)
+export function applyMove(membership: Membership, { kind, nodes, list }: Move): Membership {
+  const listsByNode = new Map(membership.listsByNode)
   for (const node of nodes) {
     if (kind === 'retire') listsByNode.delete(node)
     else listsByNode.set(node, [list])
   }
-  return { ...state, listsByNode }
+  return { ...membership, listsByNode }
 }
 
 /** Returns each list that a server may have during the move, once. */
 export function listListsDuring({ before, list }: MembershipMove): readonly ServerList[] {
   const lists = [list, ...[...before.listsByNode.values()].flat()]
-  return lists.filter((candidate, index) => lists.findIndex(other => haveSameRoles(other, candidate)) === index)
+  return lists.filter((serverList, index) => lists.findIndex(other => haveSameRoles(other, serverList)) === index)
 }
 
 /** Returns the lists with which a server could lead during the move. An observer never does. */
 export function listLeaderLists(move: MembershipMove): readonly ServerList[] {
-  const states = [move.before, applyMove(move.before, move)]
-  const lists = states.flatMap(({ listsByNode }) =>
-    [...listsByNode].flatMap(([node, ownLists]) => ownLists.filter(list => isVoter(list, node))),
+  const memberships = [move.before, applyMove(move.before, move)]
+  const voterLists = memberships.flatMap(({ listsByNode }) =>
+    [...listsByNode].flatMap(([node, ownLists]) => ownLists.filter(ownList => isVoter(ownList, node))),
   )
-  return listListsDuring(move).filter(list => lists.some(leaderList => haveSameRoles(leaderList, list)))
+  return listListsDuring(move).filter(list => voterLists.some(leaderList => haveSameRoles(leaderList, list)))
 }
 
 /** Returns the servers that must not lead when the restarts begin, since nobody follows a leader that its list lacks. */

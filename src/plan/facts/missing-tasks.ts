@@ -16,11 +16,11 @@ export const listAppsMissingTasks = (apps: readonly AppTaskCountBaseline[]): rea
 /** Returns a line like `/web lacks 2 of 3` for each app that lacks more tasks than before, worst first. */
 export function describeDegradedApps(
   apps: readonly AppTaskCountBaseline[],
-  baseline: readonly Missing[],
+  missingBefore: readonly Missing[],
 ): readonly string[] {
-  const baselineById = new Map(baseline.map(({ id, tasks }) => [id, tasks]))
+  const oldMissingCountById = new Map(missingBefore.map(({ id, tasks }) => [id, tasks]))
   return apps
-    .filter(app => countMissingTasks(app) > (baselineById.get(app.id) ?? 0))
+    .filter(app => countMissingTasks(app) > (oldMissingCountById.get(app.id) ?? 0))
     .toSorted((a, b) => countMissingTasks(b) - countMissingTasks(a))
     .map(app => `${app.id} lacks ${countMissingTasks(app)} of ${app.instances}`)
 }

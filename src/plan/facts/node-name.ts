@@ -21,7 +21,7 @@ export function assignNodeNames(
 ): ReadonlyMap<string, string> {
   const countByName = new Map<string, number>()
   for (const { hostname } of nodes) countByName.set(hostname, (countByName.get(hostname) ?? 0) + 1)
-  const isFree = (name: string) =>
+  const isNameUsable = (name: string) =>
     countByName.get(name) === 1 && nodeNamePattern.test(name) && !isIpv4Address(name) && !reservedNames.includes(name)
-  return new Map(nodes.map(({ address, hostname }) => [address, isFree(hostname) ? hostname : address]))
+  return new Map(nodes.map(({ address, hostname }) => [address, isNameUsable(hostname) ? hostname : address]))
 }

@@ -14,28 +14,28 @@ const listGroups = (voters: readonly Voter[]): readonly (readonly Voter[])[] =>
   [...Map.groupBy(voters, ({ group }) => group).values()].filter(group => sumWeights(group) > 0)
 
 /** True if these servers have more than half of the weight in more than half of the groups. */
-export function containsQuorum(voters: readonly Voter[], names: readonly NodeName[]): boolean {
+export function containsQuorum(voters: readonly Voter[], serverNames: readonly NodeName[]): boolean {
   const groups = listGroups(voters)
-  const wonGroups = groups.filter(
-    group => 2 * sumWeights(group.filter(({ name }) => names.includes(name))) > sumWeights(group),
+  const majorityGroups = groups.filter(
+    group => 2 * sumWeights(group.filter(({ name }) => serverNames.includes(name))) > sumWeights(group),
   )
-  return 2 * wonGroups.length > groups.length
+  return 2 * majorityGroups.length > groups.length
 }
 
 export const hasQuorumWithout = (voters: readonly Voter[], node: NodeName): boolean =>
   containsQuorum(
     voters,
-    voters.map(({ name }) => name).filter(name => name !== node),
+    voters.map(({ name }) => name).filter(voterName => voterName !== node),
   )
 
 /** Returns how many voters may fail, whichever they are. */
 export function countTolerableFailures(voters: readonly Voter[]): number {
-  const toLoseEach = listGroups(voters).map(group => {
+  const failuresToLoseGroup = listGroups(voters).map(group => {
     const heaviestFirst = group.toSorted((a, b) => b.weight - a.weight)
     return heaviestFirst.findIndex((_, i) => 2 * sumWeights(heaviestFirst.slice(0, i + 1)) >= sumWeights(group)) + 1
   })
-  const lowestCounts = toLoseEach.toSorted((a, b) => a - b).slice(0, Math.ceil(toLoseEach.length / 2))
-  return Math.max(0, lowestCounts.reduce((sum, count) => sum + count, 0) - 1)
+  const lowestCounts = failuresToLoseGroup.toSorted((a, b) => a - b).slice(0, Math.ceil(failuresToLoseGroup.length / 2))
+  return Math.max(0, lowestCounts.reduce((sum, failureCount) => sum + failureCount, 0) - 1)
 }
 
 export const isPlainMajority = (voters: readonly Voter[]): boolean =>

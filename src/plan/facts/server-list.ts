@@ -5,8 +5,8 @@ import { hasGroups, listVoters } from '../server-lines.ts'
 import type { NodeName } from '../types.ts'
 import { containsQuorum } from './quorum.ts'
 
-export const listNames = (list: readonly { readonly name: NodeName }[]): readonly NodeName[] =>
-  list.map(({ name }) => name)
+export const listNames = (servers: readonly { readonly name: NodeName }[]): readonly NodeName[] =>
+  servers.map(({ name }) => name)
 
 export const withoutServer = (list: ServerList, node: NodeName): ServerList => list.filter(({ name }) => name !== node)
 
@@ -20,8 +20,8 @@ export const isQuorum = (list: ServerList, nodes: readonly NodeName[]): boolean 
 
 /** True if clients keep their service while `node` restarts, whichever of these lists the leader has. */
 export function keepsQuorumWithout(lists: readonly ServerList[], nodes: readonly NodeName[], node: NodeName): boolean {
-  const others = nodes.filter(name => name !== node)
-  return lists.every(list => isQuorum(list, others))
+  const remainingNodes = nodes.filter(name => name !== node)
+  return lists.every(list => isQuorum(list, remainingNodes))
 }
 
 /** `doQuorumsOverlap` tries every subset. */
@@ -37,10 +37,10 @@ export function doQuorumsOverlap(lists: readonly ServerList[], countedFollowers:
   const canCommit = (nodes: readonly NodeName[]): boolean =>
     lists.some(list => {
       if (!nodes.some(leader => isVoter(list, leader))) return false
-      const counted = nodes.filter(node => isVoter(list, node) || countedFollowers.includes(node))
-      return hasGroups(list) ? isQuorum(list, counted) : 2 * counted.length > listVoters(list).length
+      const countedNodes = nodes.filter(node => isVoter(list, node) || countedFollowers.includes(node))
+      return hasGroups(list) ? isQuorum(list, countedNodes) : 2 * countedNodes.length > listVoters(list).length
     })
-  const voters = [...new Set(listNames(listVoters(lists.flat())))]
-  const subsets = voters.reduce<NodeName[][]>((sets, node) => sets.flatMap(set => [set, [...set, node]]), [[]])
-  return !subsets.some(side => canCommit(side) && canCommit(voters.filter(node => !side.includes(node))))
+  const voterNames = [...new Set(listNames(listVoters(lists.flat())))]
+  const voterSubsets = voterNames.reduce<NodeName[][]>((sets, node) => sets.flatMap(set => [set, [...set, node]]), [[]])
+  return !voterSubsets.some(side => canCommit(side) && canCommit(voterNames.filter(node => !side.includes(node))))
 }

@@ -24,7 +24,7 @@ export type TaskOutcome = 'running' | 'finished' | 'killed' | 'failed' | 'lost'
 
 /** TaskState in apache/mesos include/mesos/mesos.proto. All others say that Mesos has lost the task or its agent. */
 const outcomesByState: ReadonlyMap<string, TaskOutcome> = new Map([
-  ...['STAGING', 'STARTING', 'RUNNING', 'KILLING'].map(state => [`TASK_${state}`, 'running'] as const),
+  ...['STAGING', 'STARTING', 'RUNNING', 'KILLING'].map(stateSuffix => [`TASK_${stateSuffix}`, 'running'] as const),
   ['TASK_FINISHED', 'finished'],
   ['TASK_KILLED', 'killed'],
   ['TASK_FAILED', 'failed'],
@@ -91,21 +91,21 @@ export interface TaskFacts {
 }
 
 export const toTaskIds = (tasks: readonly TaskRecord[]): TaskIds =>
-  [...Map.groupBy(tasks, ({ framework }) => framework.id)].map(([framework, group]) => ({
+  [...Map.groupBy(tasks, ({ framework }) => framework.id)].map(([framework, frameworkTasks]) => ({
     framework,
-    ids: group.map(({ id }) => id),
+    ids: frameworkTasks.map(({ id }) => id),
   }))
 
-export const includesTask = (list: TaskIds, { id, framework }: TaskRecord): boolean =>
-  list.some(each => each.framework === framework.id && each.ids.includes(id))
+export const includesTask = (taskIds: TaskIds, { id, framework }: TaskRecord): boolean =>
+  taskIds.some(each => each.framework === framework.id && each.ids.includes(id))
 
-export const listFrameworkIds = (tasks: readonly EndingTask[]): string[] => [
-  ...new Set(tasks.map(({ task }) => task.framework.id)),
+export const listFrameworkIds = (endingTasks: readonly EndingTask[]): string[] => [
+  ...new Set(endingTasks.map(({ task }) => task.framework.id)),
 ]
 
 /** Returns a line for each framework and reason, such as `batch: job-1 on a1 (the framework does not checkpoint)`. */
-export const describeTasks = (tasks: readonly EndingTask[]): readonly string[] =>
-  [...Map.groupBy(tasks, ({ task, reason }) => `${task.framework.id} ${reason}`).values()].flatMap(group => {
+export const describeTasks = (endingTasks: readonly EndingTask[]): readonly string[] =>
+  [...Map.groupBy(endingTasks, ({ task, reason }) => `${task.framework.id} ${reason}`).values()].flatMap(group => {
     const names = formatShortList(group.map(({ task, node }) => `${sanitizeName(task.id)} on ${node}`))
     return group.slice(0, 1).map(({ task, reason }) => `${sanitizeName(task.framework.name)}: ${names} (${reason})`)
   })

@@ -9,21 +9,21 @@ export interface ZookeeperMemberStatus {
   readonly reason?: string
 }
 
-export const getQuorumSize = (members: number): number => Math.floor(members / 2) + 1
+export const getQuorumSize = (memberCount: number): number => Math.floor(memberCount / 2) + 1
 
 /**
  * Returns true if the follower has reached the zxid read earlier from the leader. A leader that has written nothing in
  * its epoch has no zxid to compare with; but a follower serves only once it has all earlier writes.
  */
-export const hasFollowerCaughtUp = (follower: bigint, leader: bigint): boolean =>
-  follower >= leader || (leader & 0xffffffffn) === 0n
+export const hasFollowerCaughtUp = (followerZxid: bigint, leaderZxid: bigint): boolean =>
+  followerZxid >= leaderZxid || (leaderZxid & 0xffffffffn) === 0n
 
 /** Describes what is wrong, or returns undefined if one member leads and all others are in sync. */
 export function findQuorumProblem(members: readonly ZookeeperMemberStatus[]): string | undefined {
-  const leaders = members.filter(({ state }) => state === 'leads').length
+  const leaderCount = members.filter(({ state }) => state === 'leads').length
   const problems = members.flatMap(describeProblem)
-  if (problems.length === 0 && leaders !== 1)
-    problems.push(`${leaders === 0 ? 'no server leads' : `${leaders} servers lead`}`)
+  if (problems.length === 0 && leaderCount !== 1)
+    problems.push(`${leaderCount === 0 ? 'no server leads' : `${leaderCount} servers lead`}`)
   return problems.length === 0 ? undefined : problems.join('; ')
 }
 
@@ -45,6 +45,6 @@ export function findOnlyMemberOutOfQuorum(
   members: readonly { readonly name: NodeName; readonly mode: string | undefined }[],
 ): NodeName | undefined {
   const [outMember, ...otherOutMembers] = members.filter(({ mode }) => mode !== 'leader' && mode !== 'follower')
-  const leaders = members.filter(({ mode }) => mode === 'leader').length
-  return otherOutMembers.length === 0 && leaders === 1 && members.length > 2 ? outMember?.name : undefined
+  const leaderCount = members.filter(({ mode }) => mode === 'leader').length
+  return otherOutMembers.length === 0 && leaderCount === 1 && members.length > 2 ? outMember?.name : undefined
 }

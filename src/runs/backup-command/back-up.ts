@@ -55,7 +55,7 @@ interface BackupJson extends RunOutcomeJson {
  */
 export async function runBackupCommand(
   flags: BackupFlags,
-  warn: (line: string) => void,
+  warn: (warning: string) => void,
   saveMeasurements: (ctx: ClusterContext) => Promise<void>,
 ): Promise<CommandReport<BackupJson | ReturnType<typeof toPlanJson>>> {
   const environment = process.env
@@ -68,15 +68,15 @@ export async function runBackupCommand(
     return { text: formatPlan(plan, { isVerbose: isVerbose() }), json: toPlanJson(plan), error: undefined }
   }
   const isQuiet = isQuietRun(flags)
-  const options = { file, configPath: path, environment, skipBeside: flags.unattended, warn }
-  const { result, backup, error } = await backUp(options, { ...flags, quiet: isQuiet })
+  const notifyOptions = { file, configPath: path, environment, skipBeside: flags.unattended, warn }
+  const { result, backup, error } = await backUp(notifyOptions, { ...flags, quiet: isQuiet })
   // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
     await withClusterFromFile(file, saveMeasurements).catch(error =>
       warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
     )
   const { text, json } = buildRunReport(result)
-  const copyLines = result.stores.otherStores.map(name => `Copied to ${name}.`)
+  const copyLines = result.stores.otherStores.map(storeName => `Copied to ${storeName}.`)
   const disagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
   return {
     text: isQuiet ? '' : [text, ...copyLines].join('\n'),
@@ -90,31 +90,31 @@ export async function runBackupCommand(
  * @throws the error of a backup that never began
  */
 async function backUp(
-  options: BackupNotifyOptions,
+  notifyOptions: BackupNotifyOptions,
   flags: BackupFlags,
 ): Promise<BackupOutcome & { readonly error: DcosctlError | undefined }> {
-  const { file, environment, warn } = options
+  const { file, environment, warn } = notifyOptions
   const busyPolicy = parseBusyPolicy(flags)
   await pause(getStartDelaySeconds(flags, file.cluster.id) * 1000)
-  const notifier = await openBackupNotifier(options)
+  const notifier = await openBackupNotifier(notifyOptions)
   try {
     assertValidRecipients(file)
     if (flags.unattended) await assertCanRunUnattended(file, environment)
 
-    const result = await withClusterFromFile(file, async ctx => {
+    const runResult = await withClusterFromFile(file, async ctx => {
       const hasOneStore = flags.store !== undefined || listCopyStoreNames(ctx).length === 0
       if (!flags.unattended && hasOneStore) await requireCredentials(getContextForStore(ctx, flags.store))
       await abandonCrashedBackups(ctx)
-      const attempt = () =>
+      const attemptBackup = () =>
         runWhenNotBusy(busyPolicy, createNoActiveRunAssertion(ctx), () => {
           notifier.sendStart()
           return backUpToFirstWorkingStore(ctx, flags.store, storeCtx => planAndStartBackup(storeCtx, flags, warn))
         })
-      const firstResult = await attempt()
-      return hasLostReadLock(firstResult) ? attempt() : firstResult
+      const firstResult = await attemptBackup()
+      return hasLostReadLock(firstResult) ? attemptBackup() : firstResult
     })
 
-    const outcome = await assessAndCopyBackup(file, environment, result, warn)
+    const outcome = await assessAndCopyBackup(file, environment, runResult, warn)
     return { ...outcome, error: await notifier.sendResult(outcome) }
   } catch (error) {
     throw await notifier.sendFailure(toUserFacingError(error))
@@ -127,24 +127,24 @@ async function backUp(
  * Plans and runs the backup, and does so once more if ZooKeeper does not give it the planned lock. The rehearsal of the
  * lock can't foresee every answer: a server may be overloaded a moment later, and it does not add up the creates of a
  * multi for a quota. The second plan goes by the real answer.
- * @param start throws only while it takes the lock; a step that fails is a result
+ * @param startBackupRun throws only while it takes the lock; a step that fails is a result
  */
 export async function planAndStartBackup(
   ctx: ClusterContext,
   flags: BackupMethodFlags & RunDisplayFlags,
-  warn: (line: string) => void,
-  start: typeof startRun = startRun,
+  warn: (warning: string) => void,
+  startBackupRun: typeof startRun = startRun,
 ): Promise<RunResult> {
-  const run = async (plan: DcosPlan) => {
+  const runPlan = async (plan: DcosPlan) => {
     await ensureSigningKey(ctx, warn, { isQuiet: flags.unattended ?? false })
-    return start(ctx, plan, flags)
+    return startBackupRun(ctx, plan, flags)
   }
   const plan = await planBackup(ctx, flags)
   try {
-    return await run(plan)
+    return await runPlan(plan)
   } catch (error) {
     if (plan.lock !== 'reading' || !(error instanceof ZooKeeperError)) throw error
-    return run(await planBackup(ctx, { ...flags, probeLock: async () => error }))
+    return runPlan(await planBackup(ctx, { ...flags, probeLock: async () => error }))
   }
 }
 
@@ -169,7 +169,7 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
       for (const name of listStoreNames(ctx)) await (await getBackupCatalog(getContextForStore(ctx, name))).all()
     return {
       ...plan,
-      notes: [...plan.notes, ...listCopyStoreNames(ctx).map(name => `Afterwards it is copied to ${name}.`)],
+      notes: [...plan.notes, ...listCopyStoreNames(ctx).map(storeName => `Afterwards it is copied to ${storeName}.`)],
     }
   })
 }
@@ -193,9 +193,9 @@ interface ZookeeperDataDisagreement {
 }
 
 function findZookeeperDisagreementInManifest(manifest: Manifest): ZookeeperDataDisagreement | undefined {
-  const oddMembers = manifest.objects.flatMap(object =>
-    hasObjectKind(object, 'zookeeper-files') || hasObjectKind(object, 'zookeeper-znodes')
-      ? (object.content.oddMembers ?? [])
+  const oddMembers = manifest.objects.flatMap(backupObject =>
+    hasObjectKind(backupObject, 'zookeeper-files') || hasObjectKind(backupObject, 'zookeeper-znodes')
+      ? (backupObject.content.oddMembers ?? [])
       : [],
   )
   const hasMajority = !lacksZookeeperMajority(manifest)

@@ -38,7 +38,7 @@ export async function backUpToFirstWorkingStore(
 ): Promise<BackupRunResult> {
   const names = storeName === undefined ? listStoreNames(ctx) : [storeName]
   const failedStores: FailedStore[] = []
-  const choice = (used: string): StoreFailoverResult => ({
+  const buildFailoverResult = (used: string): StoreFailoverResult => ({
     used,
     failedStores: failedStores.filter(({ name }) => name !== used),
     otherStores: names.filter(name => name !== used && !failedStores.some(failure => failure.name === name)),
@@ -50,17 +50,17 @@ export async function backUpToFirstWorkingStore(
     if (!error) {
       const result = await takeBackup(trackedCtx)
       error = failure()
-      if (!error || !hasFailedByItself(result)) return { ...result, stores: choice(name) }
+      if (!error || !hasFailedByItself(result)) return { ...result, stores: buildFailoverResult(name) }
       lastAttempt = { result, name }
     }
     failedStores.push({ name, reason: errorMessage(error), remedy: findErrorSuggestion(error) })
   }
-  if (lastAttempt) return { ...lastAttempt.result, stores: choice(lastAttempt.name) }
-  const [firstStore = ''] = names
-  const result = await takeBackup(getContextForStore(ctx, firstStore))
+  if (lastAttempt) return { ...lastAttempt.result, stores: buildFailoverResult(lastAttempt.name) }
+  const [firstStoreName = ''] = names
+  const runResult = await takeBackup(getContextForStore(ctx, firstStoreName))
   // If the first store has recovered, the others may have too.
-  if (result.outcome.run === 'finished') failedStores.length = 0
-  return { ...result, stores: choice(firstStore) }
+  if (runResult.outcome.run === 'finished') failedStores.length = 0
+  return { ...runResult, stores: buildFailoverResult(firstStoreName) }
 }
 
 const hasFailedByItself = ({ outcome }: RunResult): boolean =>

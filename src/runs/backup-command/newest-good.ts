@@ -19,10 +19,10 @@ export type NewestBackupLookup =
  * @param environment that of the account that takes the backups, whose key is trusted
  */
 export async function findNewestGoodBackupInAllStores(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<{ readonly newest: NewestBackupLookup; readonly states: readonly StoreHealthStatus[] }> {
-  const { best, states } = await withClusterFromFile(file, inspectStores, environment)
+  const { best, states } = await withClusterFromFile(clusterFile, inspectStores, environment)
   if ('unknown' in best) return { newest: best, states }
   const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))
   return {
@@ -50,13 +50,13 @@ export function describeNewestBackup(
   lastHere: GoodBackupSummary | undefined,
   now: Date,
 ): string {
-  const age = ({ finished }: GoodBackupSummary) => formatAge(finished, now)
+  const ageOf = ({ finished }: GoodBackupSummary) => formatAge(finished, now)
   if ('unknown' in lookup) {
-    const localText = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${age(lastHere)} old` : ''
+    const localText = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${ageOf(lastHere)} old` : ''
     return `The age of the newest good backup is unknown (${lookup.unknown})${localText}.`
   }
   if (!lookup.good) return `${explainNoGoodBackup(lookup).replace(/^t/, 'T')}.`
-  return `The newest good backup is ${lookup.good.backup}, ${age(lookup.good)} old.`
+  return `The newest good backup is ${lookup.good.backup}, ${ageOf(lookup.good)} old.`
 }
 
 /**

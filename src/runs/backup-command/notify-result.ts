@@ -44,7 +44,7 @@ export interface BackupNotifyOptions {
   /** If true, this backup is skipped while the previous one is running, and fails if that one hangs. */
   readonly skipBeside: boolean
   /** Prints to stderr. */
-  readonly warn: (line: string) => void
+  readonly warn: (warning: string) => void
 }
 
 export interface BackupNotifier {
@@ -67,11 +67,11 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   const startedAt = new Date().toISOString()
   const { pid } = process
   const mark = await getProcessFingerprint(pid)
-  const path = getLastBackupRecordPath(environment, file.cluster.name)
+  const recordPath = getLastBackupRecordPath(environment, file.cluster.name)
   const warnNotSaved = (error: unknown): undefined => {
     warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
   }
-  const before = await readLastBackupRecord(path, file.cluster.id).catch(warnNotSaved)
+  const before = await readLastBackupRecord(recordPath, file.cluster.id).catch(warnNotSaved)
   const hangError = options.skipBeside ? await checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
   const lastSuccess = before?.lastSuccess ?? undefined
   const previous = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
@@ -84,28 +84,28 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     ...(previous ? { previous } : {}),
   }
   const describeNewest = ({ newest }: InspectedStores) => describeNewestBackup(newest, lastSuccess, new Date())
-  let sendingStart: Promise<void> = Promise.resolve()
+  let startNoticePromise: Promise<void> = Promise.resolve()
 
   async function send(
     notice: BackupStartedNotice | BackupEndedNotice,
-    success: GoodBackupSummary | undefined,
+    lastGoodBackup: GoodBackupSummary | undefined,
   ): Promise<void> {
-    const delivery = { environment, retries: defaultRetryPolicy }
-    for (const { to, trouble } of await sendNotifications(file.notify, notice, success, delivery))
+    const deliveryOptions = { environment, retries: defaultRetryPolicy }
+    for (const { to, trouble } of await sendNotifications(file.notify, notice, lastGoodBackup, deliveryOptions))
       if (trouble !== undefined) warn(`${to} could not be notified: ${trouble}.`)
   }
 
-  async function record(ended: LastBackupRecord['ended'], success: GoodBackupSummary | undefined): Promise<void> {
+  async function record(ended: LastBackupRecord['ended'], goodBackup: GoodBackupSummary | undefined): Promise<void> {
     // Keep the record of the hanging backup, or the next scheduled run would start another one.
     if (hangError) return
-    await writeLastBackupRecord(path, {
+    await writeLastBackupRecord(recordPath, {
       format: 'dcosctl-last-backup',
       version: 1,
       clusterId: file.cluster.id,
       started: startedAt,
       process: mark ? { pid, mark } : null,
       ended,
-      lastSuccess: success ?? null,
+      lastSuccess: goodBackup ?? null,
     }).catch(warnNotSaved)
   }
 
@@ -113,20 +113,20 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     error: Error | undefined,
     { newest, states }: InspectedStores,
     warnings: readonly string[],
-    success: GoodBackupSummary | undefined,
+    lastGoodBackup: GoodBackupSummary | undefined,
   ): Promise<void> {
     const stores = buildStoreMetrics(states, cachedMetrics)
-    const notice = buildEndNotification({ ...startNotice, stores }, error, getGoodBackup(newest), warnings)
-    const { ended: at, exit, code, what } = notice
-    await record({ at, exit, code, was: getLegacyErrorCode(code), what }, success)
-    await sendingStart // the start notification must go out before the result
-    await send(notice, success)
+    const endNotice = buildEndNotification({ ...startNotice, stores }, error, getGoodBackup(newest), warnings)
+    const { ended: at, exit, code, what } = endNotice
+    await record({ at, exit, code, was: getLegacyErrorCode(code), what }, lastGoodBackup)
+    await startNoticePromise // the start notification must go out before the result
+    await send(endNotice, lastGoodBackup)
   }
 
   async function sendResult(outcome: BackupOutcome): Promise<DcosctlError | undefined> {
     const { result, runError, shortfall, warnings } = outcome
-    const stores = await inspectStores(options, outcome)
-    const newestBackup = getGoodBackup(stores.newest)
+    const inspectedStores = await inspectStores(options, outcome)
+    const newestBackup = getGoodBackup(inspectedStores.newest)
     const storedBackup = newestBackup?.backup === result.run ? newestBackup : undefined
     let error = shortfall && addContextToError(shortfall, options)
     if (runError) {
@@ -135,25 +135,25 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
         storedBackup && result.outcome.run === 'failed'
           ? runStoppedAfterBackupError(result.run, result.outcome.stop)
           : runError
-      error = addContextToError(cause, options, ...describeFailedStores(result.stores), describeNewest(stores))
+      error = addContextToError(cause, options, ...describeFailedStores(result.stores), describeNewest(inspectedStores))
     }
-    await recordAndSendEnd(error, stores, warnings, storedBackup ?? lastSuccess)
+    await recordAndSendEnd(error, inspectedStores, warnings, storedBackup ?? lastSuccess)
     return error
   }
 
   async function sendFailure(failure: Error): Promise<Error> {
-    const stores = await findNewestGoodBackupInAllStores(file, environment)
+    const inspectedStores = await findNewestGoodBackupInAllStores(file, environment)
     const needsContext = failure instanceof DcosctlError && failure.code !== 'SKIPPED'
-    const error = needsContext ? addContextToError(failure, options, describeNewest(stores)) : failure
-    await recordAndSendEnd(error, stores, [], lastSuccess)
+    const error = needsContext ? addContextToError(failure, options, describeNewest(inspectedStores)) : failure
+    await recordAndSendEnd(error, inspectedStores, [], lastSuccess)
     return error
   }
 
   function sendCrashAndExit(error: unknown): void {
     process.off('uncaughtException', sendCrashAndExit)
-    const failure = toUserFacingError(error)
-    warn(formatErrorText(failure, { colours: false }).trimEnd())
-    void sendFailure(failure).finally(() => process.exit(exitCodes.BUG.exit))
+    const crashError = toUserFacingError(error)
+    warn(formatErrorText(crashError, { colours: false }).trimEnd())
+    void sendFailure(crashError).finally(() => process.exit(exitCodes.BUG.exit))
   }
 
   if (hangError) throw await sendFailure(hangError)
@@ -161,7 +161,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   process.on('uncaughtException', sendCrashAndExit)
   return {
     sendStart() {
-      sendingStart = send(startNotice, lastSuccess)
+      startNoticePromise = send(startNotice, lastSuccess)
     },
     sendResult,
     sendFailure,
@@ -185,11 +185,11 @@ async function inspectStores(
   // Accept an unsigned backup: without a usable key it can't be signed, and the run has warned about that.
   if (!backup || (backup.problem && backup.problem.kind !== 'untrusted'))
     return findNewestGoodBackupInAllStores(file, environment)
-  const summary = toGoodBackupSummary(backup)
-  const isEverywhere = !shortfall && result.stores.otherStores.length === listCopyStoreNames({ file }).length
-  const newest: NewestBackupLookup = { good: summary, where: '', passedOver: [] }
-  if (isEverywhere)
-    return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: summary, problem: null })) }
+  const backupSummary = toGoodBackupSummary(backup)
+  const isInEveryStore = !shortfall && result.stores.otherStores.length === listCopyStoreNames({ file }).length
+  const newest: NewestBackupLookup = { good: backupSummary, where: '', passedOver: [] }
+  if (isInEveryStore)
+    return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: backupSummary, problem: null })) }
   return {
     newest,
     states: file.notify.textfile === undefined ? [] : (await findNewestGoodBackupInAllStores(file, environment)).states,
@@ -222,28 +222,28 @@ function buildEndNotification(
   newestBackup: GoodBackupSummary | null | undefined,
   warnings: readonly string[],
 ): BackupEndedNotice {
-  const endNotice = { ...startNotice, ended: new Date().toISOString(), newest: newestBackup }
+  const baseNotice = { ...startNotice, ended: new Date().toISOString(), newest: newestBackup }
   if (!failure) {
-    const message = newestBackup
+    const successMessage = newestBackup
       ? `New backup of ${startNotice.cluster.name}: ${newestBackup.backup}, ${newestBackup.objects} objects, ${formatBytes(newestBackup.bytes)}.`
       : `New backup of ${startNotice.cluster.name}.`
-    return { ...endNotice, exit: 0, code: 'DONE', what: [message, ...warnings].join(' '), next: [] }
+    return { ...baseNotice, exit: 0, code: 'DONE', what: [successMessage, ...warnings].join(' '), next: [] }
   }
   if (!(failure instanceof DcosctlError))
     return {
-      ...endNotice,
+      ...baseNotice,
       exit: exitCodes.BUG.exit,
       code: 'BUG',
       what: `Internal error: ${errorMessage(failure)}`,
       next: [],
     }
   const { code, exitCode: exit, message: what, state, next } = failure
-  return { ...endNotice, exit, code, what, ...(state === undefined ? {} : { state }), next }
+  return { ...baseNotice, exit, code, what, ...(state === undefined ? {} : { state }), next }
 }
 
 /** Returns the values that this host has saved, for use during a backup and for a store that does not answer. */
 function readCachedStoreMetrics(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<readonly StoreMetrics[]> {
-  const readCached = async (ctx: ClusterContext, name: string): Promise<StoreMetrics> => {
+  const readStoreMetrics = async (ctx: ClusterContext, name: string): Promise<StoreMetrics> => {
     const record = (await readWrittenBackupsStateFile(ctx)).stores[(await getContextForStore(ctx, name).store()).where]
     return {
       name,
@@ -252,17 +252,17 @@ function readCachedStoreMetrics(file: ClusterFile, environment: NodeJS.ProcessEn
     }
   }
   const rememberAll = (ctx: ClusterContext) =>
-    Promise.all(listStoreNames(ctx).map(name => readCached(ctx, name).catch(() => ({ name }))))
+    Promise.all(listStoreNames(ctx).map(name => readStoreMetrics(ctx, name).catch(() => ({ name }))))
   return file.notify.textfile === undefined ? Promise.resolve([]) : withClusterFromFile(file, rememberAll, environment)
 }
 
 const buildStoreMetrics = (
-  states: readonly StoreHealthStatus[],
+  storeStates: readonly StoreHealthStatus[],
   cachedMetrics: readonly StoreMetrics[],
 ): readonly StoreMetrics[] =>
-  states.map(({ name, newest, problem }) => {
+  storeStates.map(({ name, newest, problem }) => {
     if (newest !== undefined)
       return { name, isUp: true, newestAt: newest?.finished ?? null, hasLost: problem?.kind === 'lost' }
-    const cachedEntry = cachedMetrics.find(entry => entry.name === name)
+    const cachedEntry = cachedMetrics.find(metrics => metrics.name === name)
     return { ...cachedEntry, name, isUp: false, newestAt: cachedEntry?.newestAt ?? null }
   })

@@ -17,8 +17,8 @@ export interface ScheduledBackupFlags {
  * @throws DcosctlError USAGE
  */
 export function parseBusyPolicy(flags: ScheduledBackupFlags): BusyPolicy {
-  const wait = flags['wait-if-busy']
-  if (wait !== undefined) return { kind: 'skip', timeoutSeconds: parseDurationFlag('wait-if-busy', wait) }
+  const waitFlag = flags['wait-if-busy']
+  if (waitFlag !== undefined) return { kind: 'skip', timeoutSeconds: parseDurationFlag('wait-if-busy', waitFlag) }
   return flags['skip-if-busy'] ? { kind: 'skip', timeoutSeconds: 0 } : { kind: 'refuse' }
 }
 
@@ -38,7 +38,7 @@ export const isQuietRun = ({ quiet, progress }: RunDisplayFlags): boolean =>
   quiet || (progress === undefined && process.stderr.isTTY !== true)
 
 /** Returns a delay that differs by host and cluster. It is the same every night, so that backups stay a day apart. */
-export function computeStaggerSeconds(clusterId: string, host: string, maxDelaySeconds: number): number {
-  const digest = createHash('sha256').update(`${clusterId}\0${host}`).digest()
+export function computeStaggerSeconds(clusterId: string, hostName: string, maxDelaySeconds: number): number {
+  const digest = createHash('sha256').update(`${clusterId}\0${hostName}`).digest()
   return Math.floor((digest.readUInt32BE(0) / 2 ** 32) * maxDelaySeconds)
 }

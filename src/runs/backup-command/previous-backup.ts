@@ -12,11 +12,11 @@ export const hungBackupThresholdHours = 24
 /** Returns the boot id and start time, which distinguish processes with the same pid (proc(5), /proc/PID/stat). */
 export async function getProcessFingerprint(pid: number): Promise<string | undefined> {
   try {
-    const boot = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
-    const stat = await readFile(`/proc/${pid}/stat`, 'utf8')
+    const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
+    const procStatText = await readFile(`/proc/${pid}/stat`, 'utf8')
     // The name, in parentheses, may itself contain blanks and parentheses.
-    const startTicks = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[22 - 3]
-    return startTicks === undefined ? undefined : `${boot} ${startTicks}`
+    const startTicks = procStatText.slice(procStatText.lastIndexOf(')') + 2).split(' ')[22 - 3]
+    return startTicks === undefined ? undefined : `${bootId} ${startTicks}`
   } catch {
     return undefined
   }
@@ -49,14 +49,14 @@ export async function checkPreviousBackupEnded(
   now: Date,
 ): Promise<DcosctlError | undefined> {
   if (!lastRecord) return undefined
-  const status = await getPreviousBackupState(lastRecord, now)
-  if (status.kind !== 'at work' && status.kind !== 'hangs') return undefined
-  const { pid } = status
-  const message = `The backup that started at ${lastRecord.started} on this host (process ${pid}) is still running`
+  const previousState = await getPreviousBackupState(lastRecord, now)
+  if (previousState.kind !== 'at work' && previousState.kind !== 'hangs') return undefined
+  const { pid } = previousState
+  const stillRunningText = `The backup that started at ${lastRecord.started} on this host (process ${pid}) is still running`
   const state = 'No other backup was started.'
-  if (status.kind === 'at work') throw new DcosctlError('SKIPPED', { what: `${message}.`, state })
+  if (previousState.kind === 'at work') throw new DcosctlError('SKIPPED', { what: `${stillRunningText}.`, state })
   return new DcosctlError('REFUSED', {
-    what: `${message} after ${formatAge(lastRecord.started, now)}. It seems to hang, and no other backup can start.`,
+    what: `${stillRunningText} after ${formatAge(lastRecord.started, now)}. It seems to hang, and no other backup can start.`,
     state,
     next: [
       suggest`see what it waits for:  ps -o pid,etime,stat,wchan:32,args -p ${pid}`,

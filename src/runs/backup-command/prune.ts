@@ -40,9 +40,9 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
   }
   const { startRun } = await import('../../runs/start.ts')
   const { buildRunReport } = await import('../../runs/report.ts')
-  const report = buildRunReport(await startRun(ctx, plan, { ...flags, quiet: isQuiet }))
-  const json = { ...report.json, decisions }
-  return { ...report, json, error: report.error ?? readBackError(ctx), ...(isQuiet && { text: '' }) }
+  const runReport = buildRunReport(await startRun(ctx, plan, { ...flags, quiet: isQuiet }))
+  const json = { ...runReport.json, decisions }
+  return { ...runReport, json, error: runReport.error ?? readBackError(ctx), ...(isQuiet && { text: '' }) }
 }
 
 function readBackError(ctx: ClusterContext): DcosctlError | undefined {

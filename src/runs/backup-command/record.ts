@@ -32,8 +32,8 @@ export type LastBackupRecord = z.output<typeof lastBackupSchema>
 
 export const getLastBackupRecordPath = (
   environment: { readonly XDG_STATE_HOME?: string | undefined },
-  cluster: string,
-): string => join(dirname(getRunsFolder(environment, cluster)), 'last-backup.json')
+  clusterName: string,
+): string => join(dirname(getRunsFolder(environment, clusterName)), 'last-backup.json')
 
 /**
  * Returns the record, or undefined if there is no valid one for this cluster.
@@ -41,8 +41,8 @@ export const getLastBackupRecordPath = (
  */
 export async function readLastBackupRecord(path: string, clusterId: string): Promise<LastBackupRecord | undefined> {
   try {
-    const parsed = lastBackupSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
-    return parsed.success && parsed.data.clusterId === clusterId ? parsed.data : undefined
+    const parseResult = lastBackupSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
+    return parseResult.success && parseResult.data.clusterId === clusterId ? parseResult.data : undefined
   } catch (error) {
     if (error instanceof SyntaxError || hasErrorCode(error, 'ENOENT')) return undefined
     throw error

@@ -40,19 +40,19 @@ export interface BackupOutcome {
 
 /** If the run has finished, prints the warnings about its backup and copies it to the other stores. */
 export async function assessAndCopyBackup(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
   result: BackupRunResult,
-  warn: (line: string) => void,
+  warn: (warning: string) => void,
 ): Promise<BackupOutcome> {
   const runError = getRunError(result)
   if (runError) return { result, runError, warnings: [] }
-  const { backup, losses = [] } = await assessNewBackup(file, environment, result)
+  const { backup, losses = [] } = await assessNewBackup(clusterFile, environment, result)
   const warnings = backup
     ? [...describeBackupWarnings(backup.manifest), ...losses.map(loss => formatShrinkWarning(backup.backup, loss))]
     : []
   for (const warning of warnings) warn(String(warning))
-  const shortfall = await copyBackupAndReportGaps(file, environment, backup, result.stores)
+  const shortfall = await copyBackupAndReportGaps(clusterFile, environment, backup, result.stores)
   return { result, backup, warnings: warnings.map(toStoredSuggestion), shortfall }
 }
 
@@ -61,20 +61,20 @@ export async function assessAndCopyBackup(
  * store does not answer, since the run has already reported that the backup exists.
  */
 async function assessNewBackup(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
   { run, stores }: BackupRunResult,
 ): Promise<{ readonly backup?: AssessedBackup; readonly losses?: readonly BackupShrinkage[] }> {
-  const assess = async (ctx: ClusterContext) => {
+  const readAndAssess = async (ctx: ClusterContext) => {
     const catalog = await getBackupCatalog(getContextForStore(ctx, stores.used))
     const backup = await catalog.get(run)
     if (backup?.kind !== 'whole') return {}
     return {
       backup,
-      losses: await findShrinkageSinceEarlierBackups(catalog, backup, file.checks.limits).catch(() => []),
+      losses: await findShrinkageSinceEarlierBackups(catalog, backup, clusterFile.checks.limits).catch(() => []),
     }
   }
-  return withClusterFromFile(file, assess, environment).catch(() => ({}))
+  return withClusterFromFile(clusterFile, readAndAssess, environment).catch(() => ({}))
 }
 
 /**
@@ -82,18 +82,18 @@ async function assessNewBackup(
  * @param backup undefined if the store has stopped answering
  */
 export async function copyBackupAndReportGaps(
-  file: ClusterFile,
+  clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
   backup: (BackupAssessment & ManifestWithIntegrityInfo) | undefined,
   stores: StoreFailoverResult,
 ): Promise<DcosctlError | undefined> {
   if (!backup) {
-    const message =
+    const noAnswerMessage =
       'The backup was taken, but the store no longer answers. Whether it lacks something is unknown, and it is in no other store.'
-    return incompleteBackupError(file, [message], [suggest`look at it:  dcosctl backup list`])
+    return incompleteBackupError(clusterFile, [noAnswerMessage], [suggest`look at it:  dcosctl backup list`])
   }
   const { manifest, problem } = backup
-  const gaps = [
+  const gapSentences = [
     ...describeBackupGaps(manifest),
     ...(lacksZookeeperMajority(manifest)
       ? [`${manifest.backup} may lack data: the ZooKeeper servers disagree, and no majority has the same.`]
@@ -101,13 +101,13 @@ export async function copyBackupAndReportGaps(
     ...(problem && problem.kind !== 'untrusted' ? [`${manifest.backup} does not count: ${problem.why}.`] : []),
   ]
   const { results, losses } = await withClusterFromFile(
-    file,
+    clusterFile,
     ctx => copyToOtherStores(ctx, manifest, stores),
     environment,
   )
   const copies = describeFailedCopies(results)
   const problems = [
-    ...gaps.map(line => `Backup ${line}`),
+    ...gapSentences.map(gapSentence => `Backup ${gapSentence}`),
     ...describeFailedStores(stores),
     ...(stores.failedStores.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
     ...copies.what,
@@ -115,8 +115,8 @@ export async function copyBackupAndReportGaps(
   ]
   const suggestions = uniqueSuggestions([...stores.failedStores.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
   if (problems.length === 0) return undefined
-  return incompleteBackupError(file, problems, [
-    ...(gaps.length > 0
+  return incompleteBackupError(clusterFile, problems, [
+    ...(gapSentences.length > 0
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
     ...(copies.what.length + stores.failedStores.length > 0

@@ -15,8 +15,8 @@ export async function testConfiguredNotifications(
   { notify, cluster }: ClusterFile,
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly NotificationDeliveryResult[]> {
-  const notice = { cluster, host: hostname(), started: new Date().toISOString() }
-  const deliveries = await sendTestNotifications(notify, notice, { environment, retries: defaultRetryPolicy })
+  const testNotice = { cluster, host: hostname(), started: new Date().toISOString() }
+  const deliveries = await sendTestNotifications(notify, testNotice, { environment, retries: defaultRetryPolicy })
   if (deliveries.length > 0) return deliveries
   throw usageError(
     'The cluster file has no `notify` section.',
@@ -26,10 +26,10 @@ export async function testConfiguredNotifications(
 
 /** Returns an error that lists the failed deliveries, or undefined if all succeeded. */
 export function failedNotificationsError(deliveries: readonly NotificationDeliveryResult[]): DcosctlError | undefined {
-  const failures = deliveries.filter(({ trouble }) => trouble !== undefined)
-  if (failures.length === 0) return undefined
+  const failedDeliveries = deliveries.filter(({ trouble }) => trouble !== undefined)
+  if (failedDeliveries.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {
-    what: failures.map(({ to, trouble }) => `${to} could not be notified: ${trouble}.`),
+    what: failedDeliveries.map(({ to, trouble }) => `${to} could not be notified: ${trouble}.`),
     state: 'Nothing was changed.',
     next: ['check the `notify` section of the cluster file'],
   })

@@ -38,16 +38,16 @@ interface Problem {
 
 /** Reports the masters and jump hosts for which there is no SSH key without a passphrase. */
 async function findKeyProblems(file: ClusterFile): Promise<readonly Problem[]> {
-  const files = createSshFileCache()
-  const ssh = { ...file.ssh, agent: undefined }
-  const routes = await Promise.all(
+  const sshFileCache = createSshFileCache()
+  const sshSettings = { ...file.ssh, agent: undefined }
+  const sshRoutes = await Promise.all(
     file.masters
       .filter(({ name }) => listMastersWithShell({ file }).includes(name))
-      .map(({ name, address }) => resolveSshRoute(getSshTarget(file, { name, address }), ssh, files)),
+      .map(({ name, address }) => resolveSshRoute(getSshTarget(file, { name, address }), sshSettings, sshFileCache)),
   )
-  return [...Map.groupBy(routes.flat(), explainNoUsableKey)].flatMap(([reason, targets]) => {
+  return [...Map.groupBy(sshRoutes.flat(), explainNoUsableKey)].flatMap(([reason, sshTargets]) => {
     if (reason === undefined) return []
-    const message = `${[...new Set(targets.map(({ name }) => name))].join(', ')}: ${reason}`
+    const message = `${[...new Set(sshTargets.map(({ name }) => name))].join(', ')}: ${reason}`
     const suggestion = suggest`create a key without a passphrase, and name it in ssh.identities:  ssh-keygen -t ed25519 -N '' -f ~/.ssh/dcosctl`
     return { message, suggestion }
   })
@@ -68,31 +68,31 @@ function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly 
     ...Object.fromEntries(listZookeeperSecretSources(zookeeper)),
     ...getNotificationUrlSources(notify),
   }
-  return Object.entries(sourceByKey).flatMap(([key, source]) =>
-    source && isSecretSource(source) ? [[key, source]] : [],
+  return Object.entries(sourceByKey).flatMap(([configKey, source]) =>
+    source && isSecretSource(source) ? [[configKey, source]] : [],
   )
 }
 
 async function findSecretProblem(
-  key: string,
+  configKey: string,
   source: SecretSource,
   environment: NodeJS.ProcessEnv,
 ): Promise<Problem | undefined> {
   if ('env' in source) {
     return {
-      message: `${key} comes from the variable ${source.env}, which cron does not set`,
-      suggestion: suggest`put it into a file that only this user can read:  ${key}: { file: /etc/dcosctl/… }`,
+      message: `${configKey} comes from the variable ${source.env}, which cron does not set`,
+      suggestion: suggest`put it into a file that only this user can read:  ${configKey}: { file: /etc/dcosctl/… }`,
     }
   }
   try {
     if ('file' in source) await access(source.file, constants.R_OK)
-    await readSecret(key, source, environment)
+    await readSecret(configKey, source, environment)
     return undefined
   } catch (error) {
     const suggestion =
       'file' in source
         ? `let this user read ${source.file}`
-        : `read ${key} from a file, or from a command that needs no input`
+        : `read ${configKey} from a file, or from a command that needs no input`
     return { message: errorMessage(error).replace(/\.$/, ''), suggestion }
   }
 }

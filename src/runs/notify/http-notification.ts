@@ -36,21 +36,21 @@ export async function sendHttpNotification(
 ): Promise<string | undefined> {
   const url = URL.parse(notification.url.reveal())
   if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
-  for (const delay of [...pauses, undefined]) {
+  for (const retryDelayMs of [...pauses, undefined]) {
     // Don't log the host name, since even that may be secret.
-    const operation = {
+    const loggedOperation = {
       kind: 'http',
       node: '-',
       purpose: `${notification.method} to a notification's address`,
     } as const
-    const send = () => requestOnce(url, notification, timeoutMs, proxyOptions)
-    const answer = runAndLogOperation(operation, send, ({ status }) => String(status))
-    const { trouble, retryAfterMs } = await answer.then(classifyAnswer, error => ({
+    const sendOnce = () => requestOnce(url, notification, timeoutMs, proxyOptions)
+    const answerPromise = runAndLogOperation(loggedOperation, sendOnce, ({ status }) => String(status))
+    const { trouble, retryAfterMs } = await answerPromise.then(classifyAnswer, error => ({
       trouble: describeFailure(error, timeoutMs, findProxyInUse(urlToDestination(url), proxyOptions)),
       retryAfterMs: 0,
     }))
-    if (retryAfterMs === undefined || delay === undefined) return trouble
-    await pause(Math.max(delay, retryAfterMs))
+    if (retryAfterMs === undefined || retryDelayMs === undefined) return trouble
+    await pause(Math.max(retryDelayMs, retryAfterMs))
   }
   return undefined
 }
@@ -92,12 +92,12 @@ const bodyTimeoutMs = 1000
 const maxRetryAfterMs = 60_000
 
 async function readAnswer(response: IncomingMessage): Promise<NotificationAnswer> {
-  const timer = setTimeout(() => response.destroy(), bodyTimeoutMs)
+  const bodyTimer = setTimeout(() => response.destroy(), bodyTimeoutMs)
   const [firstChunk = ''] = await response
     .take(1)
     .toArray()
     .catch(() => [])
-  clearTimeout(timer)
+  clearTimeout(bodyTimer)
   response.destroy()
   return { status: response.statusCode ?? 0, retryAfter: response.headers['retry-after'], body: String(firstChunk) }
 }

@@ -18,13 +18,13 @@ export function formatBackupMetrics(
   lastSuccess: GoodBackupSummary | undefined,
 ): string {
   const { cluster } = notice
-  const over = 'code' in notice ? notice : notice.previous
+  const ended = 'code' in notice ? notice : notice.previous
   // Null means that the store has no good backup. Undefined means that the store did not answer, and this host
   // remembers none.
   const newestBackup = 'code' in notice && notice.newest !== undefined ? notice.newest : lastSuccess
   // Report 0 rather than no value, because an alert on the age would stay silent without one.
   const newestAt = newestBackup === null ? 0 : toEpochSeconds(newestBackup?.finished)
-  const metrics: readonly (readonly [
+  const metricRows: readonly (readonly [
     name: string,
     help: string,
     value: number | undefined,
@@ -34,12 +34,12 @@ export function formatBackupMetrics(
     [
       'last_end_timestamp_seconds',
       'When the latest backup ended, whether it succeeded or not.',
-      toEpochSeconds(over?.ended),
+      toEpochSeconds(ended?.ended),
     ],
-    ['last_duration_seconds', 'How long it took.', over && getElapsedSeconds(over)],
-    ['last_exit_code', 'Its exit code: 0 if it succeeded, 5 if it was skipped, else it failed.', over?.exit],
-    ['last_skipped', '1 if it was skipped because another run was active.', over && Number(over.exit === skipped)],
-    ['last_failed', '1 if it failed.', over && Number(over.exit !== 0 && over.exit !== skipped)],
+    ['last_duration_seconds', 'How long it took.', ended && getElapsedSeconds(ended)],
+    ['last_exit_code', 'Its exit code: 0 if it succeeded, 5 if it was skipped, else it failed.', ended?.exit],
+    ['last_skipped', '1 if it was skipped because another run was active.', ended && Number(ended.exit === skipped)],
+    ['last_failed', '1 if it failed.', ended && Number(ended.exit !== 0 && ended.exit !== skipped)],
     [
       'last_success_timestamp_seconds',
       'When the latest successful backup from this host ended.',
@@ -57,8 +57,8 @@ export function formatBackupMetrics(
     ],
   ]
   const clusterLabels = { cluster: cluster.name, cluster_id: cluster.id }
-  const storeGauges = storeMetrics.map(([name, help, readValue]) => ({
-    name: `dcosctl_backup_store_${name}`,
+  const storeGauges = storeMetrics.map(([metricSuffix, help, readValue]) => ({
+    name: `dcosctl_backup_store_${metricSuffix}`,
     help,
     samples: (notice.stores ?? []).flatMap(store => {
       const value = readValue(store)
@@ -66,13 +66,13 @@ export function formatBackupMetrics(
     }),
   }))
   return formatPrometheusMetrics([
-    ...metrics.flatMap(([name, help, value, labels]) =>
+    ...metricRows.flatMap(([metricSuffix, help, value, extraLabels]) =>
       value === undefined
         ? []
         : {
-            name: `dcosctl_backup_${name}`,
+            name: `dcosctl_backup_${metricSuffix}`,
             help,
-            samples: [{ value, labels: { ...clusterLabels, ...labels } }],
+            samples: [{ value, labels: { ...clusterLabels, ...extraLabels } }],
           },
     ),
     ...storeGauges.filter(({ samples }) => samples.length > 0),
@@ -96,5 +96,5 @@ const storeMetrics: readonly (readonly [
 const skipped = exitCodes.SKIPPED.exit
 const getDurationSeconds = ({ started, finished }: GoodBackupSummary): number =>
   getElapsedSeconds({ started, ended: finished })
-const toEpochSeconds = (time: string | undefined): number | undefined =>
-  time === undefined ? undefined : Date.parse(time) / 1000
+const toEpochSeconds = (isoTime: string | undefined): number | undefined =>
+  isoTime === undefined ? undefined : Date.parse(isoTime) / 1000

@@ -34,16 +34,16 @@ export interface NotificationOptions {
 
 /** Sends all notifications in parallel. A failure is part of the result and does not stop the others. */
 export async function sendNotifications(
-  notify: Notify,
+  notifyConfig: Notify,
   notice: BackupStartedNotice | BackupEndedNotice,
   lastSuccess: GoodBackupSummary | undefined,
-  post: NotificationOptions,
+  sendOptions: NotificationOptions,
 ): Promise<readonly NotificationDeliveryResult[]> {
   const event = getNotificationEvent(notice)
-  const { webhook, ping, textfile } = notify
+  const { webhook, ping, textfile } = notifyConfig
   return Promise.all([
-    ...(webhook?.on.includes(event) ? [sendWebhook(webhook, buildWebhookMessage(notice), post)] : []),
-    ...(ping && event !== 'skipped' ? [sendPing(ping, event, post)] : []),
+    ...(webhook?.on.includes(event) ? [sendWebhook(webhook, buildWebhookMessage(notice), sendOptions)] : []),
+    ...(ping && event !== 'skipped' ? [sendPing(ping, event, sendOptions)] : []),
     ...(textfile === undefined ? [] : [writeTextfile(textfile, formatBackupMetrics(notice, lastSuccess))]),
   ])
 }
@@ -52,11 +52,11 @@ export async function sendNotifications(
 export function sendTestNotifications(
   { webhook, ping, textfile }: Notify,
   notice: BackupStartedNotice,
-  post: NotificationOptions,
+  sendOptions: NotificationOptions,
 ): Promise<readonly NotificationDeliveryResult[]> {
   return Promise.all([
-    ...(webhook ? [sendWebhook(webhook, buildTestMessage(notice), post)] : []),
-    ...(ping ? [sendTestPing(ping, post)] : []),
+    ...(webhook ? [sendWebhook(webhook, buildTestMessage(notice), sendOptions)] : []),
+    ...(ping ? [sendTestPing(ping, sendOptions)] : []),
     ...(textfile === undefined ? [] : [testTextfile(textfile)]),
   ])
 }
@@ -78,26 +78,26 @@ export const isSecretSource = (source: UrlOrSecretSource): source is SecretSourc
 export const sendWebhook = (
   { url }: NonNullable<Notify['webhook']>,
   message: { readonly text: string },
-  post: NotificationOptions,
+  sendOptions: NotificationOptions,
 ) =>
-  deliver('the webhook', 'notify.webhook.url', url, post, address => ({
-    url: address,
+  deliver('the webhook', 'notify.webhook.url', url, sendOptions, secretUrl => ({
+    url: secretUrl,
     method: 'POST',
-    json: buildWebhookBody(address.reveal(), message),
+    json: buildWebhookBody(secretUrl.reveal(), message),
   }))
 
 /** The URL suffixes that healthchecks.io and similar services use. */
 const suffixes = { start: '/start', success: '', failure: '/fail', log: '/log' } as const
 
 function sendPing(
-  ping: NonNullable<Notify['ping']>,
+  pingConfig: NonNullable<Notify['ping']>,
   event: keyof typeof suffixes,
-  post: NotificationOptions,
+  sendOptions: NotificationOptions,
 ): Promise<NotificationDeliveryResult> {
-  const momentUrl = event === 'log' ? undefined : ping[event]
-  const key = momentUrl === undefined ? 'notify.ping.url' : `notify.ping.${event}`
-  return deliver(`the ping (${event})`, key, momentUrl ?? ping.url, post, address => ({
-    url: momentUrl === undefined ? appendToPath(address, suffixes[event]) : address,
+  const eventUrl = event === 'log' ? undefined : pingConfig[event]
+  const configKey = eventUrl === undefined ? 'notify.ping.url' : `notify.ping.${event}`
+  return deliver(`the ping (${event})`, configKey, eventUrl ?? pingConfig.url, sendOptions, secretUrl => ({
+    url: eventUrl === undefined ? appendToPath(secretUrl, suffixes[event]) : secretUrl,
     method: 'GET',
   }))
 }
@@ -107,35 +107,35 @@ function sendPing(
  * after which they expect a success.
  */
 async function sendTestPing(
-  ping: NonNullable<Notify['ping']>,
-  post: NotificationOptions,
+  pingConfig: NonNullable<Notify['ping']>,
+  sendOptions: NotificationOptions,
 ): Promise<NotificationDeliveryResult> {
-  const logDelivery = ping.start === undefined ? await sendPing(ping, 'log', post) : undefined
+  const logDelivery = pingConfig.start === undefined ? await sendPing(pingConfig, 'log', sendOptions) : undefined
   if (logDelivery && logDelivery.trouble === undefined) return logDelivery
-  const startDelivery = await sendPing(ping, 'start', post)
+  const startDelivery = await sendPing(pingConfig, 'start', sendOptions)
   const note = suggest`Your monitoring has seen a start, and may raise an alarm if no success follows.\nTake a backup now:  dcosctl backup`
   return startDelivery.trouble === undefined ? { ...startDelivery, note } : startDelivery
 }
 
-function appendToPath(address: Secret, suffix: string): Secret {
-  const url = URL.parse(address.reveal())
-  if (!url) return address
+function appendToPath(secretUrl: Secret, suffix: string): Secret {
+  const url = URL.parse(secretUrl.reveal())
+  if (!url) return secretUrl
   url.pathname = url.pathname.replace(/\/+$/, '') + suffix
   return new Secret(url.href)
 }
 
 async function deliver(
   to: string,
-  key: string,
-  source: UrlOrSecretSource,
+  configKey: string,
+  urlSource: UrlOrSecretSource,
   { environment, retries }: NotificationOptions,
-  request: (address: Secret) => HttpNotification,
+  buildRequest: (secretUrl: Secret) => HttpNotification,
 ): Promise<NotificationDeliveryResult> {
   try {
-    const address = isSecretSource(source)
-      ? await readSecret(`The address ${key}`, source, environment)
-      : new Secret(source)
-    return { to, trouble: await sendHttpNotification(request(address), retries) }
+    const secretUrl = isSecretSource(urlSource)
+      ? await readSecret(`The address ${configKey}`, urlSource, environment)
+      : new Secret(urlSource)
+    return { to, trouble: await sendHttpNotification(buildRequest(secretUrl), retries) }
   } catch (error) {
     return { to, trouble: errorMessage(error) }
   }
@@ -166,8 +166,8 @@ const discordHost = /(^|\.)discord(app)?\.com$/
 const maxDiscordLength = 2000
 
 /** Adapts a message for chat services that, unlike Slack and Mattermost, don't display its `text` field. */
-export function buildWebhookBody(address: string, message: { readonly text: string }): object {
-  const { hostname = '', pathname = '' } = URL.parse(address) ?? {}
+export function buildWebhookBody(webhookUrl: string, message: { readonly text: string }): object {
+  const { hostname = '', pathname = '' } = URL.parse(webhookUrl) ?? {}
   const { text } = message
   // A Teams workflow accepts any JSON but displays only cards. Custom workflows may read the other fields.
   if (teamsWorkflow.test(pathname)) return { ...message, type: 'message', attachments: [adaptiveCard(text)] }

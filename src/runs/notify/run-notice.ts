@@ -29,7 +29,7 @@ export async function notifyOfRun(
   const text = escapeForChat(
     [`${plan.title}: ${status} on ${host}.`, error?.brief.what, error?.state].filter(Boolean).join('\n'),
   )
-  const message = {
+  const payload = {
     format: 1,
     event,
     text,
@@ -40,6 +40,6 @@ export async function notifyOfRun(
     exit: error?.exitCode ?? 0,
     next: error?.next ?? [],
   }
-  const { trouble } = await sendWebhook(webhook, message, { environment: process.env, retries: defaultRetryPolicy })
+  const { trouble } = await sendWebhook(webhook, payload, { environment: process.env, retries: defaultRetryPolicy })
   if (trouble !== undefined) writeStderr(`Warning: the webhook was not notified: ${trouble}\n`)
 }

@@ -26,30 +26,30 @@ const checksOfOtherNodes: readonly Check['ask'][] = [
 ]
 
 /** The first hook stands before the lane's gates, since a resume repeats only those directly before a step. */
-export function addHooks(rolling: RollingPart<Action, Check>, { hooks }: ClusterFile): RollingPart<Action, Check> {
-  const lanes = rolling.lanes.map(({ node, parts }) => {
+export function addHooks(rollingPart: RollingPart<Action, Check>, { hooks }: ClusterFile): RollingPart<Action, Check> {
+  const lanes = rollingPart.lanes.map(({ node, parts }) => {
     const hookStep = (hook: HookName): Step<Action> => ({
-      ...step(`${rolling.id}/${node}/${hook}`, `Run hooks.${hook} for ${node}`, { do: 'run-hook', node, hook }),
+      ...step(`${rollingPart.id}/${node}/${hook}`, `Run hooks.${hook} for ${node}`, { do: 'run-hook', node, hook }),
       isHook: true,
     })
-    const guard = parts.find(
+    const guardGate = parts.find(
       (part): part is Gate<Check> => part.kind === 'gate' && checksOfOtherNodes.includes(part.check.ask),
     )
-    const before = [...(guard ? [{ ...guard, id: `${guard.id}-for-hook` }] : []), hookStep('beforeNode')]
+    const before = [...(guardGate ? [{ ...guardGate, id: `${guardGate.id}-for-hook` }] : []), hookStep('beforeNode')]
     return {
       node,
       parts: [...(hooks?.beforeNode ? before : []), ...parts, ...(hooks?.afterNode ? [hookStep('afterNode')] : [])],
     }
   })
-  return { ...rolling, lanes }
+  return { ...rollingPart, lanes }
 }
 
 /** Shows only the program, since its arguments may hold a token, and a plan is kept. */
 export const describeHooks = ({ hooks }: ClusterFile): readonly string[] =>
-  (['beforeNode', 'afterNode'] as const).flatMap(hook => {
-    const [program, ...args] = hooks?.[hook]?.trim().split(/\s+/) ?? []
+  (['beforeNode', 'afterNode'] as const).flatMap(hookName => {
+    const [program, ...args] = hooks?.[hookName]?.trim().split(/\s+/) ?? []
     const shownText = `${program?.replace(/=.*/, '=')}${args.length > 0 ? ' …' : ''}`
-    return program ? `hooks.${hook} runs \`${shownText}\` on this host, for up to ${hooks?.timeLimit}.` : []
+    return program ? `hooks.${hookName} runs \`${shownText}\` on this host, for up to ${hooks?.timeLimit}.` : []
   })
 
 export const runHookHandler: ActionHandler<'run-hook'> = {
@@ -57,27 +57,27 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
   probe: async () => 'absent',
   async perform({ node, hook }, ctx, { run, signal, log }) {
     const { hooks, cluster } = ctx.file
-    const command = hooks?.[hook]
-    if (!hooks || command === undefined) {
+    const hookCommand = hooks?.[hook]
+    if (!hooks || hookCommand === undefined) {
       log(`the cluster file no longer has hooks.${hook}`, 'warning')
       return 'there is no such hook'
     }
     const { address, role } = ctx.nodes.get(node) ?? {}
-    const variables = {
+    const hookEnvironment = {
       DCOSCTL_CLUSTER: cluster.name,
       DCOSCTL_RUN: run,
       DCOSCTL_NODE: node,
       DCOSCTL_NODE_ADDRESS: address,
       DCOSCTL_NODE_ROLE: role === 'agent' ? role : getMasterOrMemberNoun(ctx),
     }
-    const timeout = AbortSignal.timeout(Math.ceil(durationToSeconds(hooks.timeLimit) * 1000))
-    const { exit, lastLine } = await runInShell(command, variables, AbortSignal.any([signal, timeout]))
+    const timeoutSignal = AbortSignal.timeout(Math.ceil(durationToSeconds(hooks.timeLimit) * 1000))
+    const { exit, lastLine } = await runInShell(hookCommand, hookEnvironment, AbortSignal.any([signal, timeoutSignal]))
     if (exit === 0) return 'the hook has ended with exit 0'
-    const failure = timeout.aborted
+    const failureText = timeoutSignal.aborted
       ? `was ended after ${hooks.timeLimit} (hooks.timeLimit)`
       : `has ended with exit ${exit}`
     throw new DcosctlError('FAILED', {
-      what: `it ${failure}.${lastLine && ` Its last output: ${lastLine}`}`,
+      what: `it ${failureText}.${lastLine && ` Its last output: ${lastLine}`}`,
       next: [`repair hooks.${hook}; a resume runs it as the cluster file has it then`],
     })
   },
@@ -90,12 +90,12 @@ async function runInShell(command: string, variables: NodeJS.ProcessEnv, signal:
   const env = { ...process.env, ...variables }
   const child = spawn('/bin/sh', ['-c', command], { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
   const streams = [child.stdout, child.stderr]
-  let output = ''
+  let outputTail = ''
   for (const stream of streams)
     stream.on('data', chunk => {
-      output = `${output}${chunk}`.slice(-keptOutputLength)
+      outputTail = `${outputTail}${chunk}`.slice(-keptOutputLength)
     })
-  const kill = (): void => {
+  const killGroup = (): void => {
     try {
       if (child.pid) process.kill(-child.pid, 'SIGKILL')
     } catch (error) {
@@ -108,12 +108,12 @@ async function runInShell(command: string, variables: NodeJS.ProcessEnv, signal:
       )
     }
   }
-  const closed = new Promise(resolve => child.once('close', resolve))
-  signal.addEventListener('abort', kill)
-  const [code, killedBy] = await once(child, 'exit').finally(() => signal.removeEventListener('abort', kill))
+  const closePromise = new Promise(resolve => child.once('close', resolve))
+  signal.addEventListener('abort', killGroup)
+  const [exitCode, exitSignal] = await once(child, 'exit').finally(() => signal.removeEventListener('abort', killGroup))
   // What it has left running in the background may keep the pipes open.
-  await Promise.race([closed, pause(200)])
+  await Promise.race([closePromise, pause(200)])
   for (const stream of streams) stream.destroy()
-  const exit: number | string = code ?? killedBy
-  return { exit, lastLine: toPrintableLine(output.trimEnd().split('\n').at(-1) ?? '') }
+  const exit: number | string = exitCode ?? exitSignal
+  return { exit, lastLine: toPrintableLine(outputTail.trimEnd().split('\n').at(-1) ?? '') }
 }

@@ -21,55 +21,55 @@ export interface HostChange {
 
 export function listHostChanges(state: RunState): readonly HostChange[] {
   return listLanes(state).flatMap(lane => {
-    const gate = lane.parts.find(part => part.kind === 'gate' && part.check.ask === 'host-changes')
-    const verdict = gate && state.gates.get(gate.id)?.verdict
+    const hostChangesGate = lane.parts.find(part => part.kind === 'gate' && part.check.ask === 'host-changes')
+    const verdict = hostChangesGate && state.gates.get(hostChangesGate.id)?.verdict
     const rebooted = listSteps(lane).some(({ id, action }) => action.do === 'reboot-node' && state.names.has(id))
     return verdict?.well ? { node: lane.node, rebooted, changes: verdict.saw } : []
   })
 }
 
-export const formatHostChanges = (hosts: readonly HostChange[]): readonly string[] =>
-  [...Map.groupBy(hosts, ({ rebooted, changes }) => `${rebooted ? 'rebooted' : 'not rebooted'}, ${changes}`)].map(
-    ([text, group]) =>
-      `${formatShortList(collapseNameRanges(group.map(({ node }) => node).toSorted(compareNamesNaturally)))}: ${text}.`,
+export const formatHostChanges = (hostChanges: readonly HostChange[]): readonly string[] =>
+  [...Map.groupBy(hostChanges, ({ rebooted, changes }) => `${rebooted ? 'rebooted' : 'not rebooted'}, ${changes}`)].map(
+    ([changeText, similarHosts]) =>
+      `${formatShortList(collapseNameRanges(similarHosts.map(({ node }) => node).toSorted(compareNamesNaturally)))}: ${changeText}.`,
   )
 
 /** Lists the agents that are still drained, and the nodes whose second hook has not run. */
 export function listNodesOutOfService(state: RunState) {
-  const hasBegun = (step: Step): boolean => state.steps.get(step.id)?.is !== 'not-started'
+  const hasStepBegun = (step: Step): boolean => state.steps.get(step.id)?.is !== 'not-started'
   const listNodes = (
     lanes: readonly Lane[],
-    takesOut: (step: Step) => boolean,
-    putsBack: (step: Step) => boolean,
+    isTakeOutStep: (step: Step) => boolean,
+    isPutBackStep: (step: Step) => boolean,
   ): readonly NodeName[] =>
     lanes
-      .filter(lane => listSteps(lane).some(step => takesOut(step) && hasBegun(step)))
-      .filter(lane => listSteps(lane).some(step => putsBack(step) && state.steps.get(step.id)?.is !== 'finished'))
+      .filter(lane => listSteps(lane).some(step => isTakeOutStep(step) && hasStepBegun(step)))
+      .filter(lane => listSteps(lane).some(step => isPutBackStep(step) && state.steps.get(step.id)?.is !== 'finished'))
       .map(({ node }) => node)
-  const drained = listNodes(
+  const drainedNodes = listNodes(
     listLanes(state),
     ({ action }) => action.do === 'drain-agent',
     ({ action }) => action.do === 'activate-agent',
   )
   // Also a node that is gone, since another machine may have its address and its place in a load balancer.
-  const withoutHook = listNodes(
+  const nodesAwaitingHook = listNodes(
     listRollouts(state.plan).flatMap(({ lanes }) => lanes),
     () => true,
     ({ action }) => 'hook' in action && action.hook === 'afterNode',
   )
   return [
-    ...(drained.length > 0
+    ...(drainedNodes.length > 0
       ? [
           {
-            state: `Still drained: ${formatShortList(drained)}.`,
-            suggestion: suggest`give them work again once they are well:  dcosctl node activate ${drained}`,
+            state: `Still drained: ${formatShortList(drainedNodes)}.`,
+            suggestion: suggest`give them work again once they are well:  dcosctl node activate ${drainedNodes}`,
           },
         ]
       : []),
-    ...(withoutHook.length > 0
+    ...(nodesAwaitingHook.length > 0
       ? [
           {
-            state: `hooks.afterNode has not run for ${formatShortList(withoutHook)}.`,
+            state: `hooks.afterNode has not run for ${formatShortList(nodesAwaitingHook)}.`,
             suggestion: 'run that hook by hand',
           },
         ]

@@ -12,10 +12,10 @@ export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan):
   if (rollouts.length === 0) return plan
   const stages = await Promise.all(
     plan.stages.map(async stage => {
-      const parts = stage.parts.map(async part =>
+      const partPromises = stage.parts.map(async part =>
         part.kind === 'rolling' && rollouts.includes(part) ? addHooks(await addZones(ctx, part), ctx.file) : part,
       )
-      return { ...stage, parts: await Promise.all(parts) }
+      return { ...stage, parts: await Promise.all(partPromises) }
     }),
   )
   const zoneNotes = listRollouts({ stages }).flatMap(describeZones).map(stopNote)

@@ -26,12 +26,12 @@ const agentsSchema = z.object({ slaves: placementsSchema, recovered_slaves: plac
 /** @throws DcosctlError REFUSED if an agent of the rollout has no zone, since it could be in any */
 export async function addZones(
   ctx: ClusterContext,
-  rolling: RollingPart<Action, Check>,
+  rollingPart: RollingPart<Action, Check>,
 ): Promise<RollingPart<Action, Check>> {
   const { zoneBy } = ctx.file.upgrade.agents
-  if (zoneBy === undefined || rolling.order !== 'as-listed') return rolling
+  if (zoneBy === undefined || rollingPart.order !== 'as-listed') return rollingPart
   const listed = await fetchLargeServiceJson(await getMesosLeaderClient(ctx), '/slaves', agentsSchema)
-  const zoneById = new Map(
+  const zoneByAgentId = new Map(
     [...listed.slaves, ...listed.recovered_slaves].map(({ id, attributes, domain: { fault_domain: domain } = {} }) => {
       const zone =
         zoneBy === 'fault-domain'
@@ -40,30 +40,30 @@ export async function addZones(
       return [id, toPrintableLine(zone ?? '')]
     }),
   )
-  const zones = [...Map.groupBy(await discoverAgents(ctx), ({ id }) => zoneById.get(id) ?? '')]
-    .filter(([name]) => name !== '')
-    .map(([name, agents]) => ({ name, nodes: agents.map(agent => agent.name).toSorted(compareNamesNaturally) }))
+  const zones = [...Map.groupBy(await discoverAgents(ctx), ({ id }) => zoneByAgentId.get(id) ?? '')]
+    .filter(([zoneName]) => zoneName !== '')
+    .map(([name, zoneAgents]) => ({ name, nodes: zoneAgents.map(agent => agent.name).toSorted(compareNamesNaturally) }))
     .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const zoneByNode = mapNodesToZones({ zones })
-  const withoutZone = rolling.lanes.flatMap(({ node }) => (zoneByNode.has(node) ? [] : node))
-  if (withoutZone.length > 0)
+  const nodesWithoutZone = rollingPart.lanes.flatMap(({ node }) => (zoneByNode.has(node) ? [] : node))
+  if (nodesWithoutZone.length > 0)
     throw refusedError(
-      `Mesos shows no ${zoneBy === 'fault-domain' ? 'fault domain' : `attribute ${zoneBy.attribute}`} for ${formatShortList(withoutZone)}.`,
+      `Mesos shows no ${zoneBy === 'fault-domain' ? 'fault domain' : `attribute ${zoneBy.attribute}`} for ${formatShortList(nodesWithoutZone)}.`,
       'give each agent one, or change upgrade.agents.zoneBy in the cluster file',
     )
-  const lanesByZone = Map.groupBy(rolling.lanes, ({ node }) => zoneByNode.get(node))
-  return { ...rolling, zones, lanes: zones.flatMap(({ name }) => lanesByZone.get(name) ?? []) }
+  const lanesByZone = Map.groupBy(rollingPart.lanes, ({ node }) => zoneByNode.get(node))
+  return { ...rollingPart, zones, lanes: zones.flatMap(({ name }) => lanesByZone.get(name) ?? []) }
 }
 
 /** It is empty for a rollout without zones, whose agents are thus all in the same one. */
 export const mapNodesToZones = ({ zones = [] }: Pick<RollingPart, 'zones'>): ReadonlyMap<NodeName, string> =>
   new Map(zones.flatMap(({ name, nodes }) => nodes.map(node => [node, name] as const)))
 
-export function describeZones(rolling: RollingPart): readonly string[] {
-  if (!rolling.zones) return []
-  const zoneByNode = mapNodesToZones(rolling)
-  const zones = [...Map.groupBy(rolling.lanes, ({ node }) => zoneByNode.get(node))]
+export function describeZones(rollingPart: RollingPart): readonly string[] {
+  if (!rollingPart.zones) return []
+  const zoneByNode = mapNodesToZones(rollingPart)
+  const lanesByZone = [...Map.groupBy(rollingPart.lanes, ({ node }) => zoneByNode.get(node))]
   return [
-    `One zone at a time: ${formatShortList(zones.map(([name, lanes]) => `${name} (${formatCount(lanes.length, 'agent')})`))}.`,
+    `One zone at a time: ${formatShortList(lanesByZone.map(([zoneName, lanes]) => `${zoneName} (${formatCount(lanes.length, 'agent')})`))}.`,
   ]
 }

@@ -36,7 +36,7 @@ interface CompareOptions {
   readonly state: DataTree
   /** The last transaction in `state`. */
   readonly zxid: bigint
-  readonly progress?: (doneCount: number) => void
+  readonly progress?: (comparedCount: number) => void
 }
 
 const maxReportedDifferences = 20
@@ -54,29 +54,29 @@ export async function compareScratchZookeeperWithBackup(
   connection: Duplex,
   { state, zxid, progress }: CompareOptions,
 ): Promise<ScratchServerComparison> {
-  const server = { name: 'the scratch ZooKeeper', connect: async () => connection }
-  const client = await openBatchClient({ dial: [server], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
+  const dialTarget = { name: 'the scratch ZooKeeper', connect: async () => connection }
+  const client = await openBatchClient({ dial: [dialTarget], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
   const differences: Difference[] = []
-  const exclusions = new Set<string>()
+  const exclusionLabels = new Set<string>()
   let diffCount = 0
   let znodes = 0
-  const compareOne = (key: string, znode: Znode, servedZnode: Znode | undefined): void => {
+  const compareZnode = (znodeKey: string, backupZnode: Znode, servedZnode: Znode | undefined): void => {
     znodes++
     progress?.(znodes)
-    for (const { field, actual, expected } of differingFields(znode, servedZnode, state.rules)) {
-      const exclusion = exclusionFor(key, field)
-      if (exclusion !== undefined) {
-        exclusions.add(exclusion)
+    for (const { field, actual, expected } of differingFields(backupZnode, servedZnode, state.rules)) {
+      const exclusionLabel = exclusionFor(znodeKey, field)
+      if (exclusionLabel !== undefined) {
+        exclusionLabels.add(exclusionLabel)
         continue
       }
       diffCount++
       if (differences.length < maxReportedDifferences)
-        differences.push({ path: znodeKeyToPath(key), saw: `${field} ${actual}`, wanted: expected })
+        differences.push({ path: znodeKeyToPath(znodeKey), saw: `${field} ${actual}`, wanted: expected })
       return
     }
   }
   try {
-    await readEachServedZnode(client, state, compareOne)
+    await readEachServedZnode(client, state, compareZnode)
     // Opening our session must be the server's only new transaction. Any other, such as an expired session, would show
     // up as a difference.
     if (client.zxid !== zxid + 1n)
@@ -86,23 +86,23 @@ export async function compareScratchZookeeperWithBackup(
   } finally {
     await client.close()
   }
-  return { znodes, differences, differing: diffCount, excluded: [...exclusions].sort() }
+  return { znodes, differences, differing: diffCount, excluded: [...exclusionLabels].sort() }
 }
 
-/** Asks the server for each znode of `state`, many at once. `served` is undefined if the server lacks it. */
+/** Asks the server for each znode of `backupTree`, many at once. `served` is undefined if the server lacks it. */
 export async function readEachServedZnode(
   client: BatchClient,
-  state: DataTree,
-  visit: (key: string, znode: Znode, servedZnode: Znode | undefined) => void,
+  backupTree: DataTree,
+  visit: (znodeKey: string, backupZnode: Znode, servedZnode: Znode | undefined) => void,
 ): Promise<void> {
   const limiter = new InFlightRequestLimiter(inFlightLimits)
-  for await (const [key, znode] of state.znodes()) {
-    const znodeCopy = { ...znode, data: znode.data && Buffer.from(znode.data) }
-    const bytes = znodeCopy.data?.length ?? 0
-    await limiter.waitForCapacity(bytes)
+  for await (const [znodeKey, backupZnode] of backupTree.znodes()) {
+    const znodeCopy = { ...backupZnode, data: backupZnode.data && Buffer.from(backupZnode.data) }
+    const dataBytes = znodeCopy.data?.length ?? 0
+    await limiter.waitForCapacity(dataBytes)
     limiter.add(
-      bytes,
-      readZnode(client, key || '/').then(servedZnode => visit(key, znodeCopy, servedZnode)),
+      dataBytes,
+      readZnode(client, znodeKey || '/').then(servedZnode => visit(znodeKey, znodeCopy, servedZnode)),
     )
   }
   await limiter.drain()
@@ -112,8 +112,8 @@ export async function readEachServedZnode(
 function readZnode(client: BatchClient, path: ByteString): Promise<Znode | undefined> {
   const { promise, resolve, reject } = Promise.withResolvers<Znode | undefined>()
   let data: Buffer | null = null
-  client.askPath(opCodes.getData, path, (error, body) => {
-    if (error === 0) data = body.buffer()
+  client.askPath(opCodes.getData, path, (error, dataReply) => {
+    if (error === 0) data = dataReply.buffer()
   })
   client.askPath(opCodes.getAcl, path, (error, body) => {
     if (error === zookeeperErrorCodes.noNode) resolve(undefined)
@@ -135,12 +135,12 @@ export function* differingFields(znode: Znode, served: Znode | undefined, rules:
     yield { field: 'znode', actual: 'nothing there', expected: 'a znode' }
     return
   }
-  const sizeOf = (bytes: Buffer | null) => (bytes === null ? 'null' : `${bytes.length} B`)
+  const sizeOf = (znodeData: Buffer | null) => (znodeData === null ? 'null' : `${znodeData.length} B`)
   if (!isSameZnodeData(served.data, znode.data))
     yield { field: 'data', actual: sizeOf(served.data), expected: `${sizeOf(znode.data)} of other bytes` }
-  const acl = formatAcl(served.acl)
-  const wantedAcl = formatAcl(znode.acl)
-  if (acl !== wantedAcl) yield { field: 'ACL', actual: acl, expected: wantedAcl }
+  const servedAclText = formatAcl(served.acl)
+  const wantedAclText = formatAcl(znode.acl)
+  if (servedAclText !== wantedAclText) yield { field: 'ACL', actual: servedAclText, expected: wantedAclText }
   const wantedZnode = { ...znode, ephemeralOwner: getClientVisibleOwner(znode.ephemeralOwner, rules) }
   for (const field of znodeStatFields)
     if (served[field] !== wantedZnode[field])
@@ -164,10 +164,10 @@ const configPath = '/zookeeper/config'
  * Returns a label if the field is excluded from the comparison because a server writes it without a transaction:
  * /zookeeper/config at its start (since 3.5), and the counts of quotas (DataTree.addConfigNode, DataTree.setupQuota).
  */
-function exclusionFor(key: string, field: string): string | undefined {
-  if (key === configPath) return configPath
-  if (key === '/zookeeper' && field === 'children') return `${configPath} as a child of /zookeeper`
-  if (field === 'data' && key.startsWith('/zookeeper/quota/') && key.endsWith('/zookeeper_stats'))
+function exclusionFor(znodeKey: string, field: string): string | undefined {
+  if (znodeKey === configPath) return configPath
+  if (znodeKey === '/zookeeper' && field === 'children') return `${configPath} as a child of /zookeeper`
+  if (field === 'data' && znodeKey.startsWith('/zookeeper/quota/') && znodeKey.endsWith('/zookeeper_stats'))
     return 'counts of quotas (zookeeper_stats)'
   return undefined
 }

@@ -42,12 +42,12 @@ async function startLocalScratchServer(
   options: ScratchServerOptions,
 ): Promise<ScratchServer> {
   const { folder, port } = options
-  const config = join(folder, scratchConfigFileName)
-  await writeFile(config, buildScratchConfig(options), { mode: 0o600 })
+  const configPath = join(folder, scratchConfigFileName)
+  await writeFile(configPath, buildScratchConfig(options), { mode: 0o600 })
   await rm(join(folder, 'ended'), { force: true })
-  const command = [java, ...buildScratchJavaOptions(options), '-cp', classPath, zookeeperMainClass, config]
+  const javaCommand = [java, ...buildScratchJavaOptions(options), '-cp', classPath, zookeeperMainClass, configPath]
   const script = withVariables(supervisorScript, { folder, log: join(folder, scratchLogFileName) })
-  const supervisor = spawn('/bin/sh', ['-c', script, 'dcosctl-drill', 'nice', '-n', '10', ...command], {
+  const supervisor = spawn('/bin/sh', ['-c', script, 'dcosctl-drill', 'nice', '-n', '10', ...javaCommand], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true, // Ctrl-C goes to dcosctl, which stops the server.
   })
@@ -80,8 +80,8 @@ const mebibyte = 1024 * 1024
  * @throws DcosctlError REFUSED if java, ZooKeeper or memory is missing
  */
 export async function prepareLocalTrialRestore(
-  files: UnpackedFiles,
-  home: string | undefined,
+  unpackedFiles: UnpackedFiles,
+  zookeeperHome: string | undefined,
 ): Promise<TrialRestoreHost> {
   const refuse = (reason: string) =>
     refusedError(
@@ -89,14 +89,14 @@ export async function prepareLocalTrialRestore(
       suggest`say where it is:  --zookeeper-home DIR`,
       suggest`use a master's own:  dcosctl backup verify --drill-on MASTER`,
     )
-  const install = await findLocalZookeeperInstall(home).catch(error => {
+  const zookeeperInstall = await findLocalZookeeperInstall(zookeeperHome).catch(error => {
     throw refuse(errorMessage(error))
   })
-  const neededBytes = estimateScratchHeapMb(files.snapshotBytes) * mebibyte
+  const neededBytes = estimateScratchHeapMb(unpackedFiles.snapshotBytes) * mebibyte
   if (process.availableMemory() < neededBytes)
     throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(neededBytes)}`)
   return {
     label: 'on this host',
-    start: options => startLocalScratchServer(install, { ...options, folder: files.folder }),
+    start: options => startLocalScratchServer(zookeeperInstall, { ...options, folder: unpackedFiles.folder }),
   }
 }

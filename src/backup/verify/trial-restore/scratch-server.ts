@@ -96,22 +96,22 @@ export const estimateScratchDiskBytes = (files: { readonly bytes: number; readon
   files.bytes + 2 * files.snapshotBytes + 64 * 1024 * 1024
 
 /** Returns the time allowed to start a server that must read this many bytes. */
-const startupTimeoutMs = (bytes: number): number => 60_000 + bytes / 2000
+const startupTimeoutMs = (bytesToLoad: number): number => 60_000 + bytesToLoad / 2000
 
 /** Waits until the server answers `srvr`. @throws Error if it exits or is not ready in time */
 export async function waitUntilScratchServerServes(
   server: ScratchServer,
-  bytes: number,
+  bytesToLoad: number,
 ): Promise<RunningScratchServer> {
-  const deadline = performance.now() + startupTimeoutMs(bytes)
+  const deadlineMs = performance.now() + startupTimeoutMs(bytesToLoad)
   for (;;) {
-    const status = await srvrOf(server)
-    if (status) return { server, version: status.version ?? 'unknown', zxid: status.zxid }
-    const exitText = await server.hasEnded()
-    if (exitText !== undefined) throw new ScratchServerExitedError(exitText)
-    if (performance.now() > deadline)
+    const serverState = await srvrOf(server)
+    if (serverState) return { server, version: serverState.version ?? 'unknown', zxid: serverState.zxid }
+    const exitLogTail = await server.hasEnded()
+    if (exitLogTail !== undefined) throw new ScratchServerExitedError(exitLogTail)
+    if (performance.now() > deadlineMs)
       throw new OperationError(
-        `the scratch ZooKeeper did not serve within ${Math.round(startupTimeoutMs(bytes) / 1000)} s`,
+        `the scratch ZooKeeper did not serve within ${Math.round(startupTimeoutMs(bytesToLoad) / 1000)} s`,
       )
     await wait(100)
   }
@@ -140,8 +140,8 @@ export class ScratchServerExitedError extends OperationError {
 }
 
 /** Returns the log line that explains why the server exited. */
-function lastError(log: string): string {
-  const lines = log.split('\n').filter(line => line.trim() !== '' && !/^\s+at /.test(line))
+function lastError(serverLog: string): string {
+  const lines = serverLog.split('\n').filter(line => line.trim() !== '' && !/^\s+at /.test(line))
   return lines.findLast(line => /exception|error/i.test(line)) ?? lines.at(-1) ?? 'it said nothing'
 }
 

@@ -83,11 +83,11 @@ export const findHealthChecksWithoutPort = (
 
 export function validateAppChecks(draft: DefinitionUnderValidation): void {
   const { original } = draft
-  const hasMappings =
+  const hasPortMappings =
     draft.at('container', 'portMappings').isThere &&
     (original.at('container').isThere || original.at('ipAddress').isThere)
   for (const check of findHealthChecksWithoutPort(draft)) {
-    if (hasMappings || original.at('portDefinitions').items.length > 0) draft.set(check.at('portIndex'), 0)
+    if (hasPortMappings || original.at('portDefinitions').items.length > 0) draft.set(check.at('portIndex'), 0)
     else if (/^(HTTPS?|TCP)$/.test(check.at('protocol').text ?? ''))
       draft.warn(
         check,
@@ -95,12 +95,12 @@ export function validateAppChecks(draft: DefinitionUnderValidation): void {
         'add "portIndex": 0',
       )
   }
-  const checks = draft.at('healthChecks')
-  for (const check of checks.items) healthCheck(draft, check)
-  const mesosChecks = checks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
+  const healthChecks = draft.at('healthChecks')
+  for (const check of healthChecks.items) healthCheck(draft, check)
+  const mesosChecks = healthChecks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
   if (new Set(mesosChecks.map(({ value }) => JSON.stringify(value))).size > 1)
     draft.refuse(
-      checks,
+      healthChecks,
       'AppDefinition can contain at most one Mesos health check',
       'keep one of them',
       issueReportedAtDefinitionRoot,
@@ -112,20 +112,20 @@ export function validateAppChecks(draft: DefinitionUnderValidation): void {
 function checkPort(
   draft: DefinitionUnderValidation,
   check: DefinitionValueWithPath,
-  subject: string,
+  messageSubject: string,
   reportedAt = check.path,
 ): void {
-  const index = check.at('portIndex').number
+  const portIndex = check.at('portIndex').number
   const ports = getAppPorts(draft).length
-  if (index === undefined ? check.at('port').isThere || ports === 1 : index < ports) return
+  if (portIndex === undefined ? check.at('port').isThere || ports === 1 : portIndex < ports) return
   const suggestion =
     ports === 0 ? 'give the app a port' : `set "portIndex" to ${ports === 1 ? 0 : `one of 0 to ${ports - 1}`}`
   draft.refuse(
     check.at('portIndex'),
-    `${subject} must address an element of the ports array or container port mappings.`,
+    `${messageSubject} must address an element of the ports array or container port mappings.`,
     suggestion,
     {
-      message: `The check names ${index === undefined ? 'no port' : `port ${index}`}, and the app has ${['no port', 'only port 0'][ports] ?? `ports 0 to ${ports - 1}`}.`,
+      message: `The check names ${portIndex === undefined ? 'no port' : `port ${portIndex}`}, and the app has ${['no port', 'only port 0'][ports] ?? `ports 0 to ${ports - 1}`}.`,
       reportedAt,
     },
   )
@@ -168,20 +168,20 @@ function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWit
 }
 
 const getCheckMethods = (check: DefinitionValueWithPath): readonly DefinitionValueWithPath[] =>
-  ['http', 'tcp', 'exec'].flatMap(method => pluckFieldFromEachItem([check], method))
+  ['http', 'tcp', 'exec'].flatMap(methodName => pluckFieldFromEachItem([check], methodName))
 const oneMethodSuggestion = 'write exactly one of "http", "tcp" and "exec"'
 
 function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const argv = check.at('exec', 'command', 'argv')
-  const [method, ...otherMethods] = getCheckMethods(check)
-  if (!method || otherMethods.length > 0)
+  const [checkMethod, ...otherMethods] = getCheckMethods(check)
+  if (!checkMethod || otherMethods.length > 0)
     draft.refuse(
       check,
       'illegal RAML Check: expected one of http, tcp or exec checks',
       oneMethodSuggestion,
       issueCausesHttp500,
     )
-  else if (!check.at('exec').isThere) checkPort(draft, method, 'check port index')
+  else if (!check.at('exec').isThere) checkPort(draft, checkMethod, 'check port index')
   if (draft.at('container', 'type').text === 'DOCKER')
     draft.refuse(
       check,
@@ -202,12 +202,12 @@ function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWi
 }
 
 function checkTimeout(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
-  const timeout = check.at('timeoutSeconds')
-  const interval = check.at('intervalSeconds').number ?? Infinity
-  if ((timeout.number ?? 0) >= interval)
+  const timeoutField = check.at('timeoutSeconds')
+  const intervalSeconds = check.at('intervalSeconds').number ?? Infinity
+  if ((timeoutField.number ?? 0) >= intervalSeconds)
     draft.refuse(
-      timeout,
-      `got ${timeout.number}, expected less than ${interval}`,
+      timeoutField,
+      `got ${timeoutField.number}, expected less than ${intervalSeconds}`,
       'set "timeoutSeconds" below "intervalSeconds"',
     )
 }
@@ -219,11 +219,11 @@ function readinessChecks(draft: DefinitionUnderValidation, checks: DefinitionVal
       reportedAt: [...path, 'size'],
     })
   for (const check of items) {
-    const name = check.at('portName')
-    if (!getAppPorts(draft).some(port => port.at('name').text === name.text))
+    const portNameField = check.at('portName')
+    if (!getAppPorts(draft).some(port => port.at('name').text === portNameField.text))
       draft.refuse(
-        name,
-        `No port definition reference for portName ${name.text}`,
+        portNameField,
+        `No port definition reference for portName ${portNameField.text}`,
         'set "portName" to the name of a port',
       )
     checkTimeout(draft, check)
@@ -233,15 +233,15 @@ function readinessChecks(draft: DefinitionUnderValidation, checks: DefinitionVal
 export function validatePodChecks(draft: DefinitionUnderValidation): void {
   for (const container of draft.at('containers').items) {
     draft.ignore(container.at('check'), 'in a pod', 'use "healthCheck"')
-    const check = container.at('healthCheck')
-    if (!check.isThere) continue
-    checkTimeout(draft, check)
-    if (getCheckMethods(check).length !== 1)
-      draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneMethodSuggestion)
-    for (const endpoint of pluckFieldFromEachItem(getCheckMethods(check), 'endpoint'))
-      if (!container.at('endpoints').items.some(item => item.at('name').text === endpoint.text))
-        draft.refuse(endpoint, 'contained in the container endpoints', 'add it to "endpoints"', {
-          message: `The container has no endpoint ${endpoint.text}.`,
+    const healthCheckField = container.at('healthCheck')
+    if (!healthCheckField.isThere) continue
+    checkTimeout(draft, healthCheckField)
+    if (getCheckMethods(healthCheckField).length !== 1)
+      draft.refuse(healthCheckField, 'Only one of http, tcp, or command may be specified', oneMethodSuggestion)
+    for (const checkedEndpoint of pluckFieldFromEachItem(getCheckMethods(healthCheckField), 'endpoint'))
+      if (!container.at('endpoints').items.some(declared => declared.at('name').text === checkedEndpoint.text))
+        draft.refuse(checkedEndpoint, 'contained in the container endpoints', 'add it to "endpoints"', {
+          message: `The container has no endpoint ${checkedEndpoint.text}.`,
         })
   }
 }

@@ -19,10 +19,10 @@ export interface DefinitionConflict extends DefinitionIssue {
   readonly id: string
 }
 
-export const findDefinitionConflicts = (members: readonly Member[]): readonly DefinitionConflict[] => [
-  ...findIdConflicts(members),
-  ...findVolumeConflicts(members),
-  ...findDependencyCycle(members.filter(({ kind }) => kind === 'app')),
+export const findDefinitionConflicts = (appsAndPods: readonly Member[]): readonly DefinitionConflict[] => [
+  ...findIdConflicts(appsAndPods),
+  ...findVolumeConflicts(appsAndPods),
+  ...findDependencyCycle(appsAndPods.filter(({ kind }) => kind === 'app')),
 ]
 
 const conflict = (
@@ -33,22 +33,22 @@ const conflict = (
   message = `${reason}.`,
 ): DefinitionConflict => ({ id, kind: 'invalid', path, reportedAt: [], reason, advice, message })
 
-function* findIdConflicts(members: readonly Member[]): Iterable<DefinitionConflict> {
-  const kinds = new Map(members.map(({ id, kind }) => [id, kind]))
+function* findIdConflicts(appsAndPods: readonly Member[]): Iterable<DefinitionConflict> {
+  const kindById = new Map(appsAndPods.map(({ id, kind }) => [id, kind]))
   const suggestion = 'rename one of them'
-  for (const { id, kind } of members) {
-    if (kinds.get(id) !== kind)
+  for (const { id, kind } of appsAndPods) {
+    if (kindById.get(id) !== kind)
       yield conflict(id, ['id'], 'Applications and Pods may not share the same id', suggestion)
-    const takenId = getAncestorGroupIds(id).find(group => kinds.has(group))
-    if (takenId === undefined) continue
-    const reason = `Groups and ${kinds.get(takenId) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
-    for (const conflictId of [takenId, id])
+    const clashingGroupId = getAncestorGroupIds(id).find(groupId => kindById.has(groupId))
+    if (clashingGroupId === undefined) continue
+    const reason = `Groups and ${kindById.get(clashingGroupId) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
+    for (const conflictId of [clashingGroupId, id])
       yield conflict(
         conflictId,
         ['id'],
         reason,
         suggestion,
-        `${takenId} is the id of a group, and of an app or pod in ${getParentGroupId(takenId)}.`,
+        `${clashingGroupId} is the id of a group, and of an app or pod in ${getParentGroupId(clashingGroupId)}.`,
       )
   }
 }
@@ -61,17 +61,17 @@ const isExclusive = (volume: DefinitionValueWithPath): boolean =>
 const onlyReadsBesideWriter = (volume: DefinitionValueWithPath): boolean =>
   getCsiAccessMode(volume) === 'MULTI_NODE_SINGLE_WRITER' && !isSingleWriter(volume)
 
-function* findVolumeConflicts(members: readonly Member[]): Iterable<DefinitionConflict> {
-  const volumeUses = members.flatMap(({ id, definition }) =>
+function* findVolumeConflicts(appsAndPods: readonly Member[]): Iterable<DefinitionConflict> {
+  const volumeUses = appsAndPods.flatMap(({ id, definition }) =>
     getVolumesOfType(new DefinitionValueWithPath(definition), 'external')
       .filter(volume => !onlyReadsBesideWriter(volume))
       .map(volume => ({ id, volume, name: volume.at('external', 'name') })),
   )
   const byName = Map.groupBy(volumeUses, ({ volume, name }) => `${volume.at('external', 'provider').text} ${name.text}`)
-  for (const users of byName.values()) {
-    const owners = users.filter(({ volume }) => isExclusive(volume))
-    for (const { id, volume, name } of users) {
-      const otherUser = (isExclusive(volume) ? users : owners).find(user => user.id !== id)
+  for (const sameVolumeUses of byName.values()) {
+    const exclusiveUses = sameVolumeUses.filter(({ volume }) => isExclusive(volume))
+    for (const { id, volume, name } of sameVolumeUses) {
+      const otherUser = (isExclusive(volume) ? sameVolumeUses : exclusiveUses).find(volumeUse => volumeUse.id !== id)
       if (otherUser)
         yield conflict(
           id,
@@ -92,29 +92,29 @@ function findDependencyCycle(apps: readonly Member[]): readonly DefinitionConfli
       id,
       dependsOn.flatMap(dependency => [dependency, `${dependency}/`]),
     )
-    for (const group of ['', ...getAncestorGroupIds(id)]) {
-      const members = dependenciesById.get(`${group}/`) ?? []
-      members.push(id)
-      dependenciesById.set(`${group}/`, members)
+    for (const groupId of ['', ...getAncestorGroupIds(id)]) {
+      const groupAppIds = dependenciesById.get(`${groupId}/`) ?? []
+      groupAppIds.push(id)
+      dependenciesById.set(`${groupId}/`, groupAppIds)
     }
   }
-  for (const start of dependenciesById.keys()) {
-    const stack = [start]
-    const idsOnStack = new Set([start])
+  for (const startId of dependenciesById.keys()) {
+    const stack = [startId]
+    const idsOnStack = new Set([startId])
     for (let currentId = stack.at(-1); currentId !== undefined; currentId = stack.at(-1)) {
       const nextId = dependenciesById.get(currentId)?.pop()
       if (nextId === undefined) {
         idsOnStack.delete(currentId)
         stack.pop()
       } else if (idsOnStack.has(nextId)) {
-        const ids = stack.slice(stack.indexOf(nextId)).filter(id => !id.endsWith('/'))
-        return ids.map((id, index) =>
+        const cycleIds = stack.slice(stack.indexOf(nextId)).filter(id => !id.endsWith('/'))
+        return cycleIds.map((id, index) =>
           conflict(
             id,
             ['dependencies'],
             'Dependency graph has cyclic dependencies.',
             'remove a dependency, here or in a group',
-            `${id} depends on itself${ids.length > 1 ? `, through ${ids[index + 1] ?? ids[0]}` : ''}.`,
+            `${id} depends on itself${cycleIds.length > 1 ? `, through ${cycleIds[index + 1] ?? cycleIds[0]}` : ''}.`,
           ),
         )
       } else {

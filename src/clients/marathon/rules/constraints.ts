@@ -21,8 +21,8 @@ type Mistake = readonly [reason: string, advice: string, message?: string]
 
 function mistakeIn(field: string | undefined, operator: string, value: string | undefined): Mistake | undefined {
   if (field === '') return ['illegal constraint specification', 'begin with an attribute, or "hostname"']
-  const isInt = /^[+-]?\d+$/.test(value ?? '') && Math.abs(Number(value)) < 2 ** 31
-  const number = ['for example "2"', `${operator} needs a number.`] as const
+  const isValueInteger = /^[+-]?\d+$/.test(value ?? '') && Math.abs(Number(value)) < 2 ** 31
+  const numberAdvice = ['for example "2"', `${operator} needs a number.`] as const
   const pattern = ['for example "rack-[1-3]"', `${operator} needs a regular expression.`] as const
   switch (operator) {
     case 'CLUSTER':
@@ -30,11 +30,11 @@ function mistakeIn(field: string | undefined, operator: string, value: string | 
     case 'UNIQUE':
       return value === undefined ? undefined : ['UNIQUE does not accept a value', 'remove the value']
     case 'GROUP_BY':
-      return value === undefined || isInt
+      return value === undefined || isValueInteger
         ? undefined
-        : ['GROUP BY must define an integer value or else no value at all', ...number]
+        : ['GROUP BY must define an integer value or else no value at all', ...numberAdvice]
     case 'MAX_PER':
-      return isInt ? undefined : ['MAX_PER requires an integer value', ...number]
+      return isValueInteger ? undefined : ['MAX_PER requires an integer value', ...numberAdvice]
     case 'LIKE':
     case 'UNLIKE':
       if (value === undefined) return ['LIKE and UNLIKE require a non-empty, regular expression value', ...pattern]

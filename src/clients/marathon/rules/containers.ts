@@ -114,12 +114,12 @@ const unknownSecret = 'pullConfig.secret must refer to an existing secret'
 
 export function validateAppContainer(draft: DefinitionUnderValidation): void {
   const cmd = draft.at('cmd')
-  const args = draft.at('args')
+  const argsField = draft.at('args')
   const container = draft.at('container')
   const docker = container.at('docker')
-  if (cmd.isThere ? args.isThere : !args.isThere && !docker.isThere)
+  if (cmd.isThere ? argsField.isThere : !argsField.isThere && !docker.isThere)
     draft.refuse(
-      cmd.isThere ? args : draft.at(),
+      cmd.isThere ? argsField : draft.at(),
       "AppDefinition must either contain one of 'cmd' or 'args', and/or a 'container'.",
       cmd.isThere ? 'keep one of them' : 'add one of them',
       {
@@ -159,8 +159,8 @@ function dockerEngine(draft: DefinitionUnderValidation, container: DefinitionVal
 function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
   const docker = container.at('docker')
   const suggestion = 'remove it, or write "type": "DOCKER" in the container'
-  for (const field of [docker.at('network'), docker.at('portMappings')])
-    if (field.isThere) draft.refuse(field, 'must be empty', 'use "networks" and "container.portMappings"')
+  for (const networkField of [docker.at('network'), docker.at('portMappings')])
+    if (networkField.isThere) draft.refuse(networkField, 'must be empty', 'use "networks" and "container.portMappings"')
   if (!isNullOrEmpty(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', suggestion)
   validateSecretReference(draft, docker.at('pullConfig'), unknownSecret)
   checkLinuxInfo(draft, container.at('linuxInfo'))
@@ -169,32 +169,32 @@ function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValu
 
 function checkLinuxInfo(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
   const seccomp = info.at('seccomp')
-  const ipc = info.at('ipcInfo')
-  const hasProfile = seccomp.at('profileName').isThere
-  if (seccomp.at('unconfined').value === hasProfile)
+  const ipcInfo = info.at('ipcInfo')
+  const hasSeccompProfile = seccomp.at('profileName').isThere
+  if (seccomp.at('unconfined').value === hasSeccompProfile)
     draft.refuse(
       seccomp,
-      `Seccomp unconfined ${hasProfile ? 'can NOT be true when Profile is' : 'must be true when Profile is NOT'} defined`,
+      `Seccomp unconfined ${hasSeccompProfile ? 'can NOT be true when Profile is' : 'must be true when Profile is NOT'} defined`,
       'write either "profileName" or "unconfined": true',
     )
-  if (ipc.at('mode').text === 'SHARE_PARENT' && ipc.at('shmSize').isThere)
-    draft.refuse(ipc, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
+  if (ipcInfo.at('mode').text === 'SHARE_PARENT' && ipcInfo.at('shmSize').isThere)
+    draft.refuse(ipcInfo, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
 }
 
 function checkLimits(
   draft: DefinitionUnderValidation,
   limits: DefinitionValueWithPath,
-  requests: DefinitionValueWithPath,
+  requestedResources: DefinitionValueWithPath,
 ): void {
-  for (const [name, at] of limits.fields) {
-    const request = requests.at(name).number ?? 0
-    const suggestion = `write "unlimited", or ${request} or more`
+  for (const [resourceName, at] of limits.fields) {
+    const requestedAmount = requestedResources.at(resourceName).number ?? 0
+    const suggestion = `write "unlimited", or ${requestedAmount} or more`
     if (at.text !== undefined && at.text !== 'unlimited')
       draft.refuse(at, `'${at.text}' is an invalid resource limit. It must be 'unlimited' or a number`, suggestion)
-    if ((at.number ?? request) < request)
+    if ((at.number ?? requestedAmount) < requestedAmount)
       draft.refuse(
         at,
-        `resource limit must be greater than or equal to requested resource (${formatScalaDouble(request)})`,
+        `resource limit must be greater than or equal to requested resource (${formatScalaDouble(requestedAmount)})`,
         suggestion,
       )
   }
@@ -210,8 +210,8 @@ export const invalidUriReason = 'URI has invalid syntax.'
 
 function downloads(draft: DefinitionUnderValidation): void {
   const uris = draft.at('uris')
-  const fetch = draft.at('fetch')
-  for (const uri of [...uris.items, ...pluckFieldFromEachItem(fetch.items, 'uri')])
+  const fetchField = draft.at('fetch')
+  for (const uri of [...uris.items, ...pluckFieldFromEachItem(fetchField.items, 'uri')])
     if (!isValidJavaUri(uri.text ?? ''))
       draft.refuse(
         uri,
@@ -219,9 +219,9 @@ function downloads(draft: DefinitionUnderValidation): void {
         'write a URL or a path, and escape special characters, such as %20 for a space',
       )
   if (!uris.isThere) return
-  if (fetch.isThere) draft.refuse(uris, 'may not be set in conjunction with fetch', 'move them into "fetch"')
+  if (fetchField.isThere) draft.refuse(uris, 'may not be set in conjunction with fetch', 'move them into "fetch"')
   draft.fill(
-    fetch,
+    fetchField,
     uris.items.map(({ text = '' }) => ({ extract: true, executable: false, cache: false, ...uriToFetchEntry(text) })),
   )
   draft.set(uris, undefined)

@@ -28,29 +28,29 @@ export class DefinitionUnderValidation {
   readonly group: string | undefined
 
   constructor(shapes: FieldShapes, rawDefinition: unknown, { settings, group, before }: DefinitionValidationContext) {
-    const reader = new DefinitionFieldReader(settings.minor)
+    const fieldReader = new DefinitionFieldReader(settings.minor)
     this.original = new DefinitionValueWithPath(rawDefinition)
-    this.fields = reader.readFields(shapes, this.original)
-    this.objections = reader.objections
+    this.fields = fieldReader.readFields(shapes, this.original)
+    this.objections = fieldReader.objections
     this.before = new DefinitionValueWithPath(before)
     this.settings = settings
     this.group = group
   }
 
-  at(...keys: DefinitionValueWithPath['path']): DefinitionValueWithPath {
-    return new DefinitionValueWithPath(this.fields).at(...keys)
+  at(...pathKeys: DefinitionValueWithPath['path']): DefinitionValueWithPath {
+    return new DefinitionValueWithPath(this.fields).at(...pathKeys)
   }
 
   /** Sets a field. Passing undefined removes it. */
-  set({ path }: DefinitionValueWithPath, value: unknown): void {
-    const [parent, name = ''] = [this.at(...path.slice(0, -1)).value, path.at(-1)]
-    if (!isObject(parent)) return
-    if (value === undefined) Reflect.deleteProperty(parent, name)
-    else Reflect.set(parent, name, value)
+  set({ path }: DefinitionValueWithPath, newValue: unknown): void {
+    const [parentObject, fieldName = ''] = [this.at(...path.slice(0, -1)).value, path.at(-1)]
+    if (!isObject(parentObject)) return
+    if (newValue === undefined) Reflect.deleteProperty(parentObject, fieldName)
+    else Reflect.set(parentObject, fieldName, newValue)
   }
 
-  fill(field: DefinitionValueWithPath, value: unknown): void {
-    if (!field.isThere) this.set(field, value)
+  fill(field: DefinitionValueWithPath, defaultValue: unknown): void {
+    if (!field.isThere) this.set(field, defaultValue)
   }
 
   /** Replaces a field that Marathon ignores with `replacement`, and warns if a different value was written. */
@@ -73,13 +73,13 @@ export class DefinitionUnderValidation {
 
   /** Rejects duplicate values. 0 may be repeated, because it stands for any port. */
   refuseRepeated(
-    values: readonly DefinitionValueWithPath[],
+    uniqueFields: readonly DefinitionValueWithPath[],
     reason: string,
     reportedAt: DefinitionIssue['path'],
     suggestion = 'change one of them',
   ): void {
     const seenValues = new Set<unknown>()
-    for (const field of values) {
+    for (const field of uniqueFields) {
       if (field.value && seenValues.has(field.value)) this.refuse(field, reason, suggestion, { reportedAt })
       seenValues.add(field.value)
     }
@@ -101,8 +101,8 @@ export class DefinitionUnderValidation {
 
 export const pluckFieldFromEachItem = (
   items: readonly DefinitionValueWithPath[],
-  ...keys: readonly string[]
-): readonly DefinitionValueWithPath[] => items.map(item => item.at(...keys)).filter(({ isThere }) => isThere)
+  ...pathKeys: readonly string[]
+): readonly DefinitionValueWithPath[] => items.map(item => item.at(...pathKeys)).filter(({ isThere }) => isThere)
 
 /** Serializes a value with sorted keys, so that equal values give the same text. */
 export const toCanonicalJson = (value: Json | undefined): string => JSON.stringify(sortJsonKeys(value ?? null))

@@ -42,9 +42,9 @@ export function validateGroupDefinition(
       `enforceRole can only be set for top-level groups, and ${id} is not top-level`,
       'remove it',
     )
-  for (const field of [original.at('version'), original.at('scaleBy')])
-    if (field.isThere && original.fields.length > 1)
-      draft.refuse(field, 'not allowed in conjunction with other properties.', 'remove it')
+  for (const exclusiveField of [original.at('version'), original.at('scaleBy')])
+    if (exclusiveField.isThere && original.fields.length > 1)
+      draft.refuse(exclusiveField, 'not allowed in conjunction with other properties.', 'remove it')
   for (const dependency of original.at('dependencies').items)
     if (dependency.text && !/^(\/|\.\.)/.test(dependency.text))
       draft.warn(
@@ -58,13 +58,13 @@ export function validateGroupDefinition(
 }
 
 function checkApps(draft: DefinitionUnderValidation, group: string): void {
-  const ids = new Set<string>()
+  const seenAppIds = new Set<string>()
   // A group with something in it is found among the conflicts.
-  const emptyGroups = new Set(
+  const emptyGroupIds = new Set(
     draft.original
       .at('groups')
       .items.filter(item => item.at('id').text && item.at('apps').items.length + item.at('groups').items.length === 0)
-      .map(item => toAbsoluteAppId(item.at('id').text ?? '', group)),
+      .map(subgroup => toAbsoluteAppId(subgroup.at('id').text ?? '', group)),
   )
   for (const app of draft.original.at('apps').items.toReversed()) {
     const idField = app.at('id')
@@ -74,10 +74,10 @@ function checkApps(draft: DefinitionUnderValidation, group: string): void {
       draft.refuse(idField, `Identifier is not child of '${group}'`, `move it into the group ${getParentGroupId(id)}`, {
         message: `${id} is no child of the group ${group}.`,
       })
-    if (emptyGroups.has(id))
+    if (emptyGroupIds.has(id))
       draft.refuse(idField, 'Groups and Applications may not have the same identifier.', 'rename one of them')
-    if (ids.has(id))
+    if (seenAppIds.has(id))
       draft.warn(idField, 'Marathon ignores this app: a later one has the same id.', 'remove or rename one of them')
-    ids.add(id)
+    seenAppIds.add(id)
   }
 }

@@ -44,9 +44,9 @@ function isIpv6Authority(authority: string): boolean {
 
 /** True if java.net.URI accepts the text. */
 export function isValidJavaUri(uri: string): boolean {
-  const [target = '', ...fragments] = uri.split('#')
-  const [prefix = '', scheme] = /^([^/?:]*):/.exec(target) ?? []
-  const afterScheme = target.slice(prefix.length)
+  const [beforeFragment = '', ...fragments] = uri.split('#')
+  const [schemePrefix = '', scheme] = /^([^/?:]*):/.exec(beforeFragment) ?? []
+  const afterScheme = beforeFragment.slice(schemePrefix.length)
   const [, authority, path = ''] = /^(?:\/\/([^/?]*))?([^?]*)/.exec(afterScheme) ?? []
   const isIpv6 = isIpv6Authority(authority ?? '')
   if (fragments.length > 1 || neverInUri.test(isIpv6 ? uri.replace(/%[\w.]+\]/, ']') : uri)) return false

@@ -55,8 +55,8 @@ const partRule = String.raw`'^(([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])\.)*([a-z0-
  * to the app itself.
  */
 export function makeAppDependenciesAbsolute(draft: DefinitionUnderValidation): void {
-  const dependencies = draft.at('dependencies')
-  const ids = dependencies.items.map(dependency => {
+  const dependenciesField = draft.at('dependencies')
+  const absoluteIds = dependenciesField.items.map(dependency => {
     if (dependency.text === undefined) return dependency.value
     const id = toAbsoluteAppId(dependency.text, draft.group)
     if (!appIdPattern.test(id))
@@ -68,5 +68,5 @@ export function makeAppDependenciesAbsolute(draft: DefinitionUnderValidation): v
       draft.warn(dependency, `Marathon reads this dependency as ${id}.`, 'write the whole id, with a leading slash')
     return id
   })
-  if (ids.length > 0) draft.set(dependencies, ids)
+  if (absoluteIds.length > 0) draft.set(dependenciesField, absoluteIds)
 }

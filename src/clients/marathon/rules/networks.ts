@@ -82,8 +82,8 @@ export const getAppPorts = (app: Pick<DefinitionValueWithPath, 'at'>): readonly 
 
 /** Returns an app's service ports. Marathon assigns a port to those that are 0. */
 export const getServicePorts = (app: unknown): readonly DefinitionValueWithPath[] =>
-  getAppPorts(new DefinitionValueWithPath(app)).map(item =>
-    item.at(item.path[0] === 'container' ? 'servicePort' : 'port'),
+  getAppPorts(new DefinitionValueWithPath(app)).map(portEntry =>
+    portEntry.at(portEntry.path[0] === 'container' ? 'servicePort' : 'port'),
   )
 
 export function validateAppNetworks(draft: DefinitionUnderValidation): void {
@@ -98,16 +98,16 @@ export function validateAppNetworks(draft: DefinitionUnderValidation): void {
       'keep one, or use "type": "MESOS"',
       issueReportedAtDefinitionRoot,
     )
-  const mappings = draft.at('container', 'portMappings')
+  const portMappings = draft.at('container', 'portMappings')
   const legacyMappings = draft.at('container', 'docker', 'portMappings')
-  if (mappings.isThere && legacyMappings.items.length > 0)
+  if (portMappings.isThere && legacyMappings.items.length > 0)
     draft.refuse(
       legacyMappings,
       'cannot specify both portMappings and docker.portMappings',
       'remove those in "docker"',
       issueCausesHttp500,
     )
-  const given = mappings.isThere ? mappings : legacyMappings
+  const given = portMappings.isThere ? portMappings : legacyMappings
   const isHostNetwork = networksOf(draft, 'host').length > 0
   if (!isHostNetwork || given === legacyMappings)
     draft.refuseRepeated(pluckFieldFromEachItem(given.items, 'name'), 'Port names must be unique.', given.path)
@@ -119,12 +119,12 @@ export function validateAppNetworks(draft: DefinitionUnderValidation): void {
 
 /** Converts the old field `ports` to `portDefinitions`. */
 function translatePorts(draft: DefinitionUnderValidation): void {
-  const ports = draft.at('ports')
-  const definitions = draft.at('portDefinitions')
-  if (!ports.isThere) return
-  const numbers = ports.items.map(({ value }) => value)
-  draft.refuseRepeated(ports.items, 'ports must be unique', [])
-  for (const [index, portField] of ports.items.entries()) {
+  const legacyPorts = draft.at('ports')
+  const portDefinitions = draft.at('portDefinitions')
+  if (!legacyPorts.isThere) return
+  const portNumbers = legacyPorts.items.map(({ value }) => value)
+  draft.refuseRepeated(legacyPorts.items, 'ports must be unique', [])
+  for (const [index, portField] of legacyPorts.items.entries()) {
     const { number = 0 } = portField
     if (number < 0)
       draft.refuse(portField, `got ${number}, expected 0 or more`, 'write 0 for any port', {
@@ -134,20 +134,20 @@ function translatePorts(draft: DefinitionUnderValidation): void {
       draft.warn(portField, `Marathon stores port ${number}, but refuses it in a restore.`, 'write 65535 or less')
   }
   if (
-    definitions.isThere &&
-    JSON.stringify(numbers) !== JSON.stringify(definitions.items.map(item => item.at('port').value))
+    portDefinitions.isThere &&
+    JSON.stringify(portNumbers) !== JSON.stringify(portDefinitions.items.map(item => item.at('port').value))
   )
     draft.refuse(
-      ports,
+      legacyPorts,
       'cannot specify both ports and port definitions',
       'remove "ports"',
       issueReportedAtDefinitionRoot,
     )
   draft.fill(
-    definitions,
-    numbers.map(port => ({ port, protocol: 'tcp' })),
+    portDefinitions,
+    portNumbers.map(port => ({ port, protocol: 'tcp' })),
   )
-  draft.set(ports, undefined)
+  draft.set(legacyPorts, undefined)
 }
 
 const modes = new Map([
@@ -158,66 +158,66 @@ const modes = new Map([
 
 /** Converts the old fields `docker.network` and `ipAddress` to `networks`. */
 function translateNetwork(draft: DefinitionUnderValidation): void {
-  const networks = draft.at('networks')
+  const networksField = draft.at('networks')
   const docker = draft.at('container', 'docker', 'network')
-  const address = draft.at('ipAddress')
-  if (!docker.isThere && !address.isThere) return
-  if (networks.isThere && docker.isThere)
+  const ipAddressField = draft.at('ipAddress')
+  if (!docker.isThere && !ipAddressField.isThere) return
+  if (networksField.isThere && docker.isThere)
     draft.refuse(
       docker,
       'must not specify both container.docker.network and networks',
       'keep only "networks"',
       issueReportedAtDefinitionRoot,
     )
-  if (networks.isThere && address.isThere)
+  if (networksField.isThere && ipAddressField.isThere)
     draft.refuse(
-      address,
+      ipAddressField,
       'must not specify both networks and ipAddress',
       'keep only "networks"',
       issueReportedAtDefinitionRoot,
     )
   if (docker.text === 'NONE')
     draft.refuse(docker, 'unsupported docker network type NONE', 'write "HOST", "BRIDGE" or "USER"', issueCausesHttp500)
-  const name = address.at('networkName').text
-  const labels = address.at('labels').value
+  const name = ipAddressField.at('networkName').text
+  const labels = ipAddressField.at('labels').value
   const mode = modes.get(docker.text ?? '') ?? (name === draft.settings.bridgeName ? 'container/bridge' : 'container')
-  draft.fill(networks, [
+  draft.fill(networksField, [
     { mode, ...(mode === 'container' && name ? { name } : {}), ...(mode !== 'host' && labels ? { labels } : {}) },
   ])
-  if (address.isThere) translateAddress(draft, address)
+  if (ipAddressField.isThere) translateAddress(draft, ipAddressField)
   draft.set(docker, undefined)
 }
 
 const anyMapping = () => ({ containerPort: 0, servicePort: 0, protocol: 'tcp', labels: {} })
 
-function translateAddress(draft: DefinitionUnderValidation, address: DefinitionValueWithPath): void {
+function translateAddress(draft: DefinitionUnderValidation, ipAddressField: DefinitionValueWithPath): void {
   if (draft.at('portDefinitions').items.length > 0)
     draft.refuse(
-      address,
+      ipAddressField,
       'cannot specify both an IP address and port',
       'use "networks" and "container.portMappings"',
       issueReportedAtDefinitionRoot,
     )
   draft.fill(draft.at('container'), { type: 'MESOS', volumes: [] })
-  const discovery = address.at('discovery')
-  const mappings = draft.at('container', 'portMappings')
-  const ports = discovery.at('ports').items.map(item => ({
+  const discovery = ipAddressField.at('discovery')
+  const portMappings = draft.at('container', 'portMappings')
+  const discoveryMappings = discovery.at('ports').items.map(item => ({
     ...anyMapping(),
     ...Object.fromEntries(item.fields.map(([name, { value }]) => [name === 'number' ? 'containerPort' : name, value])),
   }))
   const suggestion = 'remove "discovery", and use "container.portMappings"'
   if (discovery.isThere && draft.at('container', 'type').text === 'DOCKER')
-    draft.refuse(address, 'ipAddress/discovery is not allowed for Docker containers', suggestion)
-  if (ports.length > 0 && mappings.isThere)
+    draft.refuse(ipAddressField, 'ipAddress/discovery is not allowed for Docker containers', suggestion)
+  if (discoveryMappings.length > 0 && portMappings.isThere)
     draft.refuse(
       discovery,
       'container.portMappings and ipAddress.discovery.ports must not both be set',
       suggestion,
       issueCausesHttp500,
     )
-  if (ports.length > 0) draft.fill(mappings, ports)
-  draft.ignore(address.at('groups'), 'of an IP address')
-  draft.set(address, undefined)
+  if (discoveryMappings.length > 0) draft.fill(portMappings, discoveryMappings)
+  draft.ignore(ipAddressField.at('groups'), 'of an IP address')
+  draft.set(ipAddressField, undefined)
 }
 
 function hostPorts(draft: DefinitionUnderValidation, mappings: DefinitionValueWithPath): void {
@@ -236,29 +236,29 @@ function hostPorts(draft: DefinitionUnderValidation, mappings: DefinitionValueWi
 function mappedPorts(draft: DefinitionUnderValidation, given: DefinitionValueWithPath): void {
   for (const mapping of given.items) checkNetworkNames(draft, mapping)
   const container = draft.at('container')
-  const definitions = draft.at('portDefinitions')
-  const mappings = given.isThere ? given.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
-  while (container.isThere && mappings.length < definitions.items.length) mappings.push(anyMapping())
+  const portDefinitions = draft.at('portDefinitions')
+  const newMappings = given.isThere ? given.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
+  while (container.isThere && newMappings.length < portDefinitions.items.length) newMappings.push(anyMapping())
   draft.fill(container, { type: 'MESOS', volumes: [] })
-  draft.set(container.at('portMappings'), mappings)
+  draft.set(container.at('portMappings'), newMappings)
   if (networksOf(draft, 'container/bridge').length > 0)
     for (const mapping of draft.at('container', 'portMappings').items) draft.fill(mapping.at('hostPort'), 0)
   // Marathon 1.4 repeated the mappings' service ports in `portDefinitions`. Dropping such a copy loses nothing, so it
   // needs no warning.
-  const isCopy = definitions.items.every(
-    (item, index) => item.at('port').value === given.at(index, 'servicePort').value,
+  const repeatsServicePorts = portDefinitions.items.every(
+    (portDefinition, index) => portDefinition.at('port').value === given.at(index, 'servicePort').value,
   )
   const contextText = "outside the host's network"
-  if (!isCopy)
-    for (const at of [definitions, draft.at('ports')]) draft.ignore(at, contextText, 'use "container.portMappings"')
-  draft.set(definitions, undefined)
+  if (!repeatsServicePorts)
+    for (const at of [portDefinitions, draft.at('ports')]) draft.ignore(at, contextText, 'use "container.portMappings"')
+  draft.set(portDefinitions, undefined)
   draft.ignore(draft.at('requirePorts'), contextText, 'set "hostPort" in the port mappings', false)
 }
 
 function checkNetworks(draft: DefinitionUnderValidation): void {
   const networks = draft.at('networks')
   const containers = networksOf(draft, 'container')
-  if (networksOf(draft, 'host').some(item => item.fields.length > 1))
+  if (networksOf(draft, 'host').some(hostNetwork => hostNetwork.fields.length > 1))
     draft.refuse(networks, 'Host networks may not have names or labels', 'write only {"mode": "host"}')
   if (pluckFieldFromEachItem(networksOf(draft, 'container/bridge'), 'name').length > 0)
     draft.refuse(networks, 'Bridge networks may not have names', 'remove "name"')
@@ -285,14 +285,14 @@ function nameNetworks(draft: DefinitionUnderValidation): void {
   }
 }
 
-function checkNetworkNames(draft: DefinitionUnderValidation, port: DefinitionValueWithPath): void {
+function checkNetworkNames(draft: DefinitionUnderValidation, portEntry: DefinitionValueWithPath): void {
   const known = pluckFieldFromEachItem(draft.at('networks').items, 'name').map(({ text }) => text)
-  const names = port.at('networkNames').items
-  for (const at of names)
+  const referencedNames = portEntry.at('networkNames').items
+  for (const at of referencedNames)
     if (!known.includes(at.text)) draft.refuse(at, `is not one of (${known.join(',')})`, 'use a name from "networks"')
-  if (networksOf(draft, 'container').length > 1 && port.at('hostPort').isThere && names.length !== 1)
+  if (networksOf(draft, 'container').length > 1 && portEntry.at('hostPort').isThere && referencedNames.length !== 1)
     draft.refuse(
-      port,
+      portEntry,
       'networkNames must be a single item list when hostPort is specified and more than 1 container network is defined',
       'name one network in "networkNames"',
     )
@@ -304,31 +304,31 @@ export const getPodEndpoints = (pod: Pick<DefinitionValueWithPath, 'at'>): reado
 export function validatePodNetworks(draft: DefinitionUnderValidation): void {
   checkNetworks(draft)
   const endpoints = getPodEndpoints(draft)
-  const hasOwnAddress = networksOf(draft, 'container').length > 0
+  const hasContainerNetwork = networksOf(draft, 'container').length > 0
   for (const endpoint of endpoints) {
-    const port = endpoint.at('containerPort')
+    const containerPort = endpoint.at('containerPort')
     const protocols = endpoint.at('protocol')
     checkNetworkNames(draft, endpoint)
-    if (port.isThere && networksOf(draft, 'host').length > 0)
-      draft.refuse(port, 'is not allowed when using host-mode networking', 'write "hostPort"')
-    if (!port.isThere && hasOwnAddress)
-      draft.refuse(port, 'is required when using container-mode networking', 'add "containerPort"')
+    if (containerPort.isThere && networksOf(draft, 'host').length > 0)
+      draft.refuse(containerPort, 'is not allowed when using host-mode networking', 'write "hostPort"')
+    if (!containerPort.isThere && hasContainerNetwork)
+      draft.refuse(containerPort, 'is required when using container-mode networking', 'add "containerPort"')
     draft.refuseRepeated(
       protocols.items,
       'Duplicate protocols within the same endpoint are not allowed',
       protocols.path,
     )
-    if (!hasOwnAddress) draft.fill(endpoint.at('hostPort'), 0)
+    if (!hasContainerNetwork) draft.fill(endpoint.at('hostPort'), 0)
   }
   draft.refuseRepeated(
     pluckFieldFromEachItem(endpoints, 'name'),
     'endpoint names must be unique across all containers',
     [],
   )
-  for (const side of ['container', 'host'])
+  for (const portKind of ['container', 'host'])
     draft.refuseRepeated(
-      pluckFieldFromEachItem(endpoints, `${side}Port`),
-      `${side} ports must be unique across all containers`,
+      pluckFieldFromEachItem(endpoints, `${portKind}Port`),
+      `${portKind} ports must be unique across all containers`,
       [],
     )
   nameNetworks(draft)

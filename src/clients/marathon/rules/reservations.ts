@@ -16,28 +16,28 @@ export function validateReservationsUnchanged(draft: DefinitionUnderValidation):
   const refuse = (node: DefinitionValueWithPath, appReason: string, ofPod: string, ...field: readonly string[]) =>
     draft.refuse(node, isPod ? ofPod : appReason, suggestion, { reportedAt: isPod ? ['pod', 0] : ['app', 0, ...field] })
   const hasChanged = (getValue: (root: Definition) => unknown) => !isDeepStrictEqual(getValue(before), getValue(draft))
-  const fixedInPod = 'cannot be updated if a pod has persistent volumes'
-  const fixedInApp = 'Services with persistent volumes configured may not change'
+  const podReasonSuffix = 'cannot be updated if a pod has persistent volumes'
+  const appReasonPrefix = 'Services with persistent volumes configured may not change'
 
-  if (hasChanged(root => new Set(getVolumesOfType(root, 'persistent').map(({ value }) => value)))) {
-    const volume = getVolumesOfType(draft, 'persistent')[0] ?? draft.at()
-    refuse(volume, 'Persistent volumes can not be changed!', 'persistent volumes cannot be updated')
+  if (hasChanged(definition => new Set(getVolumesOfType(definition, 'persistent').map(({ value }) => value)))) {
+    const reportedVolume = getVolumesOfType(draft, 'persistent')[0] ?? draft.at()
+    refuse(reportedVolume, 'Persistent volumes can not be changed!', 'persistent volumes cannot be updated')
   }
   for (const name of ['cpus', 'mem', 'disk', 'gpus'])
-    if (hasChanged(root => sumResource(root, name)))
-      refuse(draft.at(name), `${fixedInApp} resource requirements.`, `${name} ${fixedInPod}`, name)
-  if (!isPod && hasChanged(root => root.at('requirePorts').value))
-    refuse(draft.at('requirePorts'), `${fixedInApp} resource requirements.`, '', 'requirePorts')
+    if (hasChanged(definition => sumResource(definition, name)))
+      refuse(draft.at(name), `${appReasonPrefix} resource requirements.`, `${name} ${podReasonSuffix}`, name)
+  if (!isPod && hasChanged(definition => definition.at('requirePorts').value))
+    refuse(draft.at('requirePorts'), `${appReasonPrefix} resource requirements.`, '', 'requirePorts')
   if (changesHostPorts(draft))
-    refuse(getHostPorts(draft)[0] ?? draft.at(), `${fixedInApp} host ports.`, `host ports ${fixedInPod}`)
+    refuse(getHostPorts(draft)[0] ?? draft.at(), `${appReasonPrefix} host ports.`, `host ports ${podReasonSuffix}`)
   validateRoleUnchanged(draft)
 }
 
 /** A pod reserves for its executor too. Marathon adds decimals exactly, so 0.1 + 0.2 equals 0.3. */
-function sumResource(root: Definition, name: string): string {
-  const containers = pluckFieldFromEachItem(root.at('containers').items, 'resources')
-  const parts = root.at('containers').isThere ? [root.at('executorResources'), ...containers] : [root]
-  return parts.reduce((total, part) => total + (part.at(name).number ?? 0), 0).toFixed(9)
+function sumResource(definition: Definition, resourceName: string): string {
+  const containers = pluckFieldFromEachItem(definition.at('containers').items, 'resources')
+  const parts = definition.at('containers').isThere ? [definition.at('executorResources'), ...containers] : [definition]
+  return parts.reduce((total, resourceBlock) => total + (resourceBlock.at(resourceName).number ?? 0), 0).toFixed(9)
 }
 
 const getHostPorts = (root: Definition): readonly DefinitionValueWithPath[] => [
@@ -46,9 +46,9 @@ const getHostPorts = (root: Definition): readonly DefinitionValueWithPath[] => [
 ]
 
 function changesHostPorts(draft: DefinitionUnderValidation): boolean {
-  const portsOf = (root: Definition) => getHostPorts(root).map(({ number = 0 }) => number)
-  const oldPorts = portsOf(draft.before)
-  const newPorts = portsOf(draft)
+  const getPortNumbers = (definition: Definition) => getHostPorts(definition).map(({ number = 0 }) => number)
+  const oldPorts = getPortNumbers(draft.before)
+  const newPorts = getPortNumbers(draft)
   // In `portDefinitions`, Marathon first replaces each 0 with a port that the app had from its range.
   const [rangeStart, rangeEnd] = draft.settings.servicePorts
   const spare = oldPorts.filter(port => port >= rangeStart && port < rangeEnd && !newPorts.includes(port))

@@ -79,25 +79,25 @@ export function validateAppScheduling(draft: DefinitionUnderValidation): void {
 }
 
 function checkLabels(draft: DefinitionUnderValidation): void {
-  const label = (name: string) => draft.at('labels', name)
-  const instances = draft.at('instances')
-  if (label('MARATHON_SINGLE_INSTANCE_APP').text === 'true') {
-    if ((instances.number ?? 1) > 1)
+  const getLabel = (labelKey: string) => draft.at('labels', labelKey)
+  const instancesField = draft.at('instances')
+  if (getLabel('MARATHON_SINGLE_INSTANCE_APP').text === 'true') {
+    if ((instancesField.number ?? 1) > 1)
       draft.refuse(
-        instances,
+        instancesField,
         'Single instance app may only have one instance',
         'write 1',
         issueReportedAtDefinitionRoot,
       )
     else
-      for (const [, field] of draft.at('upgradeStrategy').fields)
-        needZero(draft, field, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
+      for (const [, capacityField] of draft.at('upgradeStrategy').fields)
+        needZero(draft, capacityField, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
   }
-  const version = label('DCOS_MIGRATION_API_VERSION')
+  const migrationVersion = getLabel('DCOS_MIGRATION_API_VERSION')
   const requiredLabels = ['DCOS_PACKAGE_FRAMEWORK_NAME', 'DCOS_MIGRATION_API_PATH']
-  if (version.text && (version.text !== 'v1' || requiredLabels.some(name => !label(name).text)))
+  if (migrationVersion.text && (migrationVersion.text !== 'v1' || requiredLabels.some(name => !getLabel(name).text)))
     draft.refuse(
-      version,
+      migrationVersion,
       `${requiredLabels.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
       'write "v1", and add both labels',
       issueReportedAtDefinitionRoot,
@@ -106,17 +106,17 @@ function checkLabels(draft: DefinitionUnderValidation): void {
 
 export function validatePodScheduling(draft: DefinitionUnderValidation): void {
   const scaling = draft.at('scaling')
-  const upgrade = draft.at('scheduling', 'upgrade')
-  const instances = scaling.at('instances')
+  const upgradeStrategy = draft.at('scheduling', 'upgrade')
+  const instancesField = scaling.at('instances')
   if (scaling.at('kind').text !== 'fixed')
     draft.refuse(scaling, 'error.expected.jsstring', 'write "kind": "fixed"', {
       kind: 'malformed',
       message: 'scaling has no kind that Marathon knows.',
     })
-  if ((instances.number ?? 0) < 0)
-    draft.refuse(instances, `got ${instances.number}, expected 0 or more`, 'write 0 to stop it')
-  if (hasPersistentVolumes(draft)) needZero(draft, upgrade.at('maximumOverCapacity'), sharedVolumeSuggestion)
-  draft.fill(upgrade, defaultUpgradeStrategy(hasPersistentVolumes(draft)))
+  if ((instancesField.number ?? 0) < 0)
+    draft.refuse(instancesField, `got ${instancesField.number}, expected 0 or more`, 'write 0 to stop it')
+  if (hasPersistentVolumes(draft)) needZero(draft, upgradeStrategy.at('maximumOverCapacity'), sharedVolumeSuggestion)
+  draft.fill(upgradeStrategy, defaultUpgradeStrategy(hasPersistentVolumes(draft)))
   whenUnreachable(
     draft,
     draft.at('scheduling', 'unreachableStrategy'),
@@ -127,28 +127,28 @@ export function validatePodScheduling(draft: DefinitionUnderValidation): void {
 function whenUnreachable(
   draft: DefinitionUnderValidation,
   strategy: DefinitionValueWithPath,
-  disabledFor: string | false,
+  residentKindText: string | false,
 ): void {
-  const inactive = strategy.at('inactiveAfterSeconds')
-  const expunge = strategy.at('expungeAfterSeconds').number ?? 0
+  const inactiveAfterField = strategy.at('inactiveAfterSeconds')
+  const expungeSeconds = strategy.at('expungeAfterSeconds').number ?? 0
   // A pod with a persistent volume needs the exact word.
-  const isMisspelled = disabledFor && draft.at('containers').isThere && strategy.text !== 'disabled'
+  const isMisspelled = residentKindText && draft.at('containers').isThere && strategy.text !== 'disabled'
   if (strategy.text !== undefined && !isMisspelled) {
     if (strategy.text.toLowerCase() !== 'disabled')
       draft.warn(strategy, 'Marathon reads any text here as "disabled".', 'write "disabled", or an object with times')
     draft.set(strategy, 'disabled')
-  } else if (strategy.isThere && disabledFor)
+  } else if (strategy.isThere && residentKindText)
     draft.refuse(
       strategy,
-      `unreachableStrategy must be disabled for ${disabledFor}`,
+      `unreachableStrategy must be disabled for ${residentKindText}`,
       'write "disabled"',
       issueReportedAtDefinitionRoot,
     )
-  else if ((inactive.number ?? 0) > expunge && !draft.at('containers').isThere)
+  else if ((inactiveAfterField.number ?? 0) > expungeSeconds && !draft.at('containers').isThere)
     draft.refuse(
-      inactive,
-      `inactiveAfterSeconds (${inactive.number}) must be less or equal to expungeAfterSeconds, which is ${expunge}`,
-      `set "expungeAfterSeconds" to ${inactive.number} or more`,
+      inactiveAfterField,
+      `inactiveAfterSeconds (${inactiveAfterField.number}) must be less or equal to expungeAfterSeconds, which is ${expungeSeconds}`,
+      `set "expungeAfterSeconds" to ${inactiveAfterField.number} or more`,
     )
   draft.fill(strategy, hasPersistentVolumes(draft) ? 'disabled' : { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 })
 }

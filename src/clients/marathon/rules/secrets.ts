@@ -20,26 +20,26 @@ export const secretsFieldShape = map(object({ source: requiredText() }))
 
 export function validateSecretReference(
   draft: DefinitionUnderValidation,
-  user: DefinitionValueWithPath,
+  referringField: DefinitionValueWithPath,
   reason: string,
-  reportedAt = user.path,
+  reportedAt = referringField.path,
 ): void {
-  const secretField = user.at('secret')
+  const secretField = referringField.at('secret')
   if (secretField.text !== undefined && !draft.at('secrets', secretField.text).isThere)
     draft.refuse(secretField, reason, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
 }
 
 export function validateEnvAndSecrets(draft: DefinitionUnderValidation): void {
-  const secrets = draft.at('secrets')
-  if (secrets.isThere) draft.needFeature(secrets, 'secrets')
-  const containerEnvs = draft.at('containers').items.map(item => item.at('environment'))
-  for (const { fields, path } of [secrets, draft.at('env'), draft.at('environment'), ...containerEnvs])
-    for (const [index, [name, field]] of fields.entries()) {
-      if (name === '')
-        draft.refuse(field, 'must not be empty', 'give it a name', {
+  const secretsField = draft.at('secrets')
+  if (secretsField.isThere) draft.needFeature(secretsField, 'secrets')
+  const containerEnvs = draft.at('containers').items.map(container => container.at('environment'))
+  for (const { fields, path } of [secretsField, draft.at('env'), draft.at('environment'), ...containerEnvs])
+    for (const [index, [entryName, entryField]] of fields.entries()) {
+      if (entryName === '')
+        draft.refuse(entryField, 'must not be empty', 'give it a name', {
           message: 'A name is empty.',
           reportedAt: [...path, 'keys', index],
         })
-      validateSecretReference(draft, field, 'references an undefined secret', [...field.path, 'secret'])
+      validateSecretReference(draft, entryField, 'references an undefined secret', [...entryField.path, 'secret'])
     }
 }

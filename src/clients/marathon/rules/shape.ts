@@ -42,8 +42,8 @@ export type FieldShape =
   | (Options & { readonly type: 'either'; readonly pick: (value: DefinitionValueWithPath) => Plain })
 
 const simple =
-  (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', defaults: Options = {}) =>
-  (options: Options = {}): Plain => ({ type, ...defaults, ...options })
+  (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', defaultOptions: Options = {}) =>
+  (options: Options = {}): Plain => ({ type, ...defaultOptions, ...options })
 
 const namePattern: TextValidatorWithAdvice = {
   test: text => /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text),
@@ -82,8 +82,8 @@ export const fieldShapeBuilders = {
 export const pickFieldShapeForValue = (shape: FieldShape, value: unknown): Plain =>
   shape.type === 'either' ? shape.pick(new DefinitionValueWithPath(value)) : shape
 
-export const getFieldDefault = (shape: FieldShape, minor: number): Json | undefined =>
-  shape.oldDefault && minor < shape.oldDefault[0] ? shape.oldDefault[1] : shape.default
+export const getFieldDefault = (shape: FieldShape, minorVersion: number): Json | undefined =>
+  shape.oldDefault && minorVersion < shape.oldDefault[0] ? shape.oldDefault[1] : shape.default
 
 export const isFieldWrittenByMarathon = ({ type }: FieldShape): boolean => type === 'status' || type === 'date'
 
@@ -113,8 +113,8 @@ export class DefinitionFieldReader {
   readonly objections: DefinitionIssue[] = []
   readonly #minor: number
 
-  constructor(minor: number) {
-    this.#minor = minor
+  constructor(minorVersion: number) {
+    this.#minor = minorVersion
   }
 
   read(declaredShape: FieldShape, at: DefinitionValueWithPath): Json {
@@ -134,7 +134,7 @@ export class DefinitionFieldReader {
         return value
       case 'word':
         return (
-          of.words.find(word => word.toLowerCase() === at.text?.toLowerCase()) ??
+          of.words.find(allowedWord => allowedWord.toLowerCase() === at.text?.toLowerCase()) ??
           this.#malformed(
             at,
             'error.unknown.enum.literal',
@@ -148,8 +148,8 @@ export class DefinitionFieldReader {
         return value.map((_, index) => this.read(of.itemShape, at.at(index)))
       case 'map':
         if (!isObject(value)) return this.#wrongType(at, 'map')
-        if (of.pattern) for (const [name, child] of at.fields) this.#match(of, child, name)
-        return Object.fromEntries(at.fields.map(([name, child]) => [name, this.read(of.itemShape, child)]))
+        if (of.pattern) for (const [mapKey, mapValue] of at.fields) this.#match(of, mapValue, mapKey)
+        return Object.fromEntries(at.fields.map(([mapKey, mapValue]) => [mapKey, this.read(of.itemShape, mapValue)]))
       case 'object':
         if (isObject(value) || !of.strict) return this.readFields(of.fields, at, of.strict)
         return this.#malformed(at, 'error.expected.jsobject', 'is not an object', example(of.fields))
@@ -158,73 +158,73 @@ export class DefinitionFieldReader {
     }
   }
 
-  readFields(fields: FieldShapes, node: DefinitionValueWithPath, strict = false): Record<string, Json> {
-    const result: Record<string, Json> = {}
+  readFields(fieldShapes: FieldShapes, parent: DefinitionValueWithPath, isStrict = false): Record<string, Json> {
+    const normalizedFields: Record<string, Json> = {}
     const knownNames: string[] = []
-    for (const [name, of] of Object.entries(fields)) {
+    for (const [name, of] of Object.entries(fieldShapes)) {
       if ((of.sinceMinor ?? 0) > this.#minor) continue
       knownNames.push(name)
-      const child = node.at(name)
-      const given = child.isThere ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), node, name)
+      const child = parent.at(name)
+      const given = child.isThere ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), parent, name)
       if (given.isThere) {
         const value = this.read(of, given)
         if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, value)))
-          result[name] = value
-      } else if (of.required) this.#missing(node, name, of, strict)
+          normalizedFields[name] = value
+      } else if (of.required) this.#missing(parent, name, of, isStrict)
     }
-    for (const name of isObject(node.value) ? Object.keys(node.value) : []) {
-      if (knownNames.includes(name)) continue
-      const { path } = node.at(name)
-      const sinceMinor = fields[name]?.sinceMinor
+    for (const fieldName of isObject(parent.value) ? Object.keys(parent.value) : []) {
+      if (knownNames.includes(fieldName)) continue
+      const { path } = parent.at(fieldName)
+      const sinceMinor = fieldShapes[fieldName]?.sinceMinor
       const advice = sinceMinor === undefined ? 'remove it' : `remove it until you run Marathon 1.${sinceMinor}`
       this.objections.push({
         kind: 'unknown',
         path,
-        message: `Marathon does not know the field ${name}.`,
+        message: `Marathon does not know the field ${fieldName}.`,
         advice,
         known: knownNames,
       })
     }
-    if (!isObject(node.value) && !Object.values(fields).some(({ required }) => required)) {
-      const message = `${formatFieldName(node.path)} is not an object, so Marathon takes its defaults instead.`
-      this.objections.push({ kind: 'changed', path: node.path, message, advice: example(fields) })
+    if (!isObject(parent.value) && !Object.values(fieldShapes).some(({ required }) => required)) {
+      const message = `${formatFieldName(parent.path)} is not an object, so Marathon takes its defaults instead.`
+      this.objections.push({ kind: 'changed', path: parent.path, message, advice: example(fieldShapes) })
     }
-    return result
+    return normalizedFields
   }
 
-  #missing(parent: DefinitionValueWithPath, name: string, shape: FieldShape, strict: boolean): void {
-    const json = JSON.stringify(parent.value)
-    const field = `"${name}": ${shape.type === 'word' ? `"${shape.words.join('" or "')}"` : '…'}`
+  #missing(parent: DefinitionValueWithPath, missingName: string, shape: FieldShape, isStrict: boolean): void {
+    const parentJson = JSON.stringify(parent.value)
+    const fieldExample = `"${missingName}": ${shape.type === 'word' ? `"${shape.words.join('" or "')}"` : '…'}`
     const [reason, suggestion] = isObject(parent.value)
-      ? [`'${name}' is undefined on object: ${json}`, `add ${field}`]
-      : [`${json} is not an object`, `write {${field}}`]
-    this.#malformed(parent.at(name), strict ? 'error.path.missing' : reason, 'is missing', suggestion)
+      ? [`'${missingName}' is undefined on object: ${parentJson}`, `add ${fieldExample}`]
+      : [`${parentJson} is not an object`, `write {${fieldExample}}`]
+    this.#malformed(parent.at(missingName), isStrict ? 'error.path.missing' : reason, 'is missing', suggestion)
   }
 
-  #number({ type, min = -Infinity, max = Infinity }: Plain, node: DefinitionValueWithPath): Json {
-    const { number } = node
-    if (number === undefined || !Number.isFinite(number)) return this.#wrongType(node, 'number')
-    if (type === 'int' && (number | 0) !== number) return this.#wrongType(node, type)
-    if (type === 'long' && !Number.isInteger(number)) return this.#wrongType(node, type)
-    if (number < min) return this.#malformed(node, 'error.min', 'is too small', `write ${min} or more`)
+  #number({ type, min = -Infinity, max = Infinity }: Plain, numberField: DefinitionValueWithPath): Json {
+    const { number } = numberField
+    if (number === undefined || !Number.isFinite(number)) return this.#wrongType(numberField, 'number')
+    if (type === 'int' && (number | 0) !== number) return this.#wrongType(numberField, type)
+    if (type === 'long' && !Number.isInteger(number)) return this.#wrongType(numberField, type)
+    if (number < min) return this.#malformed(numberField, 'error.min', 'is too small', `write ${min} or more`)
     const suggestion = max === 1 ? 'write a share from 0 to 1, such as 0.5 for 50 %' : `write ${max} or less`
-    return number > max ? this.#malformed(node, 'error.max', 'is too large', suggestion) : number
+    return number > max ? this.#malformed(numberField, 'error.max', 'is too large', suggestion) : number
   }
 
-  #hasLength({ min = 0, max = Infinity }: Plain, node: DefinitionValueWithPath, length: number): boolean {
-    if (length < min) this.#malformed(node, 'error.minLength', 'is empty', 'fill it in')
-    if (length > max) this.#malformed(node, 'error.maxLength', 'is too long', `use at most ${max} characters`)
+  #hasLength({ min = 0, max = Infinity }: Plain, field: DefinitionValueWithPath, length: number): boolean {
+    if (length < min) this.#malformed(field, 'error.minLength', 'is empty', 'fill it in')
+    if (length > max) this.#malformed(field, 'error.maxLength', 'is too long', `use at most ${max} characters`)
     return length >= min && length <= max
   }
 
-  #match({ pattern }: Plain, node: DefinitionValueWithPath, text: string): void {
+  #match({ pattern }: Plain, field: DefinitionValueWithPath, text: string): void {
     if (pattern && !pattern.test(text))
-      this.#malformed(node, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
+      this.#malformed(field, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
   }
 
-  #wrongType(node: DefinitionValueWithPath, typeName: keyof typeof types, code: string = types[typeName][0]): Json {
+  #wrongType(field: DefinitionValueWithPath, typeName: keyof typeof types, code: string = types[typeName][0]): Json {
     const [, name, suggestion] = types[typeName]
-    return this.#malformed(node, `error.expected.${code}`, `is not ${name}`, suggestion, { expectedType: typeName })
+    return this.#malformed(field, `error.expected.${code}`, `is not ${name}`, suggestion, { expectedType: typeName })
   }
 
   #malformed(
@@ -232,7 +232,7 @@ export class DefinitionFieldReader {
     reason: string,
     problemText: string,
     advice: string,
-    overrides: Partial<DefinitionIssue> = {},
+    issueOverrides: Partial<DefinitionIssue> = {},
   ): Json {
     this.objections.push({
       kind: 'malformed',
@@ -240,11 +240,11 @@ export class DefinitionFieldReader {
       reason,
       message: `${formatFieldName(path)} ${problemText}.`,
       advice,
-      ...overrides,
+      ...issueOverrides,
     })
     return isJson(value) ? structuredClone(value) : String(value)
   }
 }
 
-const example = (fields: FieldShapes): string =>
-  `write an object with "${Object.keys(fields).slice(0, 3).join('", "')}"`
+const example = (fieldShapes: FieldShapes): string =>
+  `write an object with "${Object.keys(fieldShapes).slice(0, 3).join('", "')}"`

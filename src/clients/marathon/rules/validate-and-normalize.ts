@@ -54,7 +54,7 @@ const common = {
   role: roleFieldShape,
   secrets: secretsFieldShape,
   version: fieldShapeBuilders.date(),
-  ...Object.fromEntries(status.map(name => [name, fieldShapeBuilders.status()])),
+  ...Object.fromEntries(status.map(statusField => [statusField, fieldShapeBuilders.status()])),
 }
 
 export const fieldShapesByKind: Readonly<Record<AppOrPodKind, FieldShapes>> = {
@@ -124,9 +124,9 @@ export function validateAndNormalizeDefinition(
   context: DefinitionValidationContext & { readonly lasting?: true },
 ): NormalizedDefinitionWithIssues {
   const draft = new DefinitionUnderValidation(fieldShapesByKind[kind], rawDefinition, context)
-  for (const rule of [...rules[kind], validateEnvAndSecrets, validateRoles]) rule(draft)
+  for (const applyRule of [...rules[kind], validateEnvAndSecrets, validateRoles]) applyRule(draft)
   if (context.lasting) {
-    for (const check of findHealthChecksWithoutPort(draft)) draft.set(check.at('portIndex'), 0)
+    for (const healthCheck of findHealthChecksWithoutPort(draft)) draft.set(healthCheck.at('portIndex'), 0)
     if (draft.at('tty').value === false) draft.set(draft.at('tty'), undefined)
   }
   // Sort last, because the rules report list items by their original index.
@@ -136,10 +136,10 @@ export function validateAndNormalizeDefinition(
 }
 
 function sortSets(shapes: FieldShapes, fields: Record<string, Json>): void {
-  for (const name of Object.keys(fields)) {
-    const shape = shapes[name]
-    const value = fields[name]
-    if (shape && typeof value === 'object') fields[name] = sorted(shape, value)
+  for (const fieldName of Object.keys(fields)) {
+    const shape = shapes[fieldName]
+    const value = fields[fieldName]
+    if (shape && typeof value === 'object') fields[fieldName] = sorted(shape, value)
   }
 }
 

@@ -86,8 +86,8 @@ export const getVolumesOfType = (
 ): readonly DefinitionValueWithPath[] =>
   [...root.at('container', 'volumes').items, ...root.at('volumes').items].filter(volume => volume.at(type).isThere)
 
-export const hasPersistentVolumes = (root: Pick<DefinitionValueWithPath, 'at'>): boolean =>
-  getVolumesOfType(root, 'persistent').length > 0
+export const hasPersistentVolumes = (definition: Pick<DefinitionValueWithPath, 'at'>): boolean =>
+  getVolumesOfType(definition, 'persistent').length > 0
 
 const unknownSecret = 'volume.secret must refer to an existing secret'
 
@@ -95,20 +95,20 @@ export function validateAppVolumes(draft: DefinitionUnderValidation): void {
   const volumes = draft.at('container', 'volumes')
   for (const volume of volumes.items) validateSecretReference(draft, volume, unknownSecret)
   for (const volume of getVolumesOfType(draft, 'persistent')) {
-    const path = volume.at('containerPath')
-    if (path.text?.includes('/'))
+    const containerPath = volume.at('containerPath')
+    if (containerPath.text?.includes('/'))
       draft.refuse(
-        path,
+        containerPath,
         'value must not contain "/"',
         'write a name such as "data", and mount that as "hostPath" of a second volume',
       )
     checkMount(draft, volume, true)
     persistentVolume(draft, volume.at('persistent'))
   }
-  const external = getVolumesOfType(draft, 'external')
+  const externalVolumes = getVolumesOfType(draft, 'external')
   // Marathon limits the instances of a single writer only if it has no other kind of CSI volume.
-  const isAllSingleWriter = external.filter(getCsiAccessMode).every(isSingleWriter)
-  for (const volume of external) {
+  const isAllSingleWriter = externalVolumes.filter(getCsiAccessMode).every(isSingleWriter)
+  for (const volume of externalVolumes) {
     const provider = volume.at('external', 'provider')
     draft.needFeature(volume, 'external_volumes')
     if (provider.text === 'dvdi') dvdiVolume(draft, volume)
@@ -138,27 +138,27 @@ function checkMount(draft: DefinitionUnderValidation, volume: DefinitionValueWit
   if (mustWrite && mode.text === 'RO') draft.refuse(mode, 'does not equal RW', 'write "RW"')
 }
 
-const fillType = (draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void =>
-  draft.fill(info.at('type'), info.at('profileName').isThere ? 'mount' : 'root')
+const fillType = (draft: DefinitionUnderValidation, persistentField: DefinitionValueWithPath): void =>
+  draft.fill(persistentField.at('type'), persistentField.at('profileName').isThere ? 'mount' : 'root')
 
 function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
   const size = info.at('size')
   const maxSize = info.at('maxSize')
   const constraints = info.at('constraints')
-  const type = info.at('type').text ?? 'root'
+  const diskType = info.at('type').text ?? 'root'
   if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in MB')
-  if (type === 'root' && constraints.items.length > 0)
+  if (diskType === 'root' && constraints.items.length > 0)
     draft.refuse(info, 'Constraints on root volumes are not supported', 'set "type" to "path" or "mount"')
-  if (maxSize.isThere && type !== 'mount')
+  if (maxSize.isThere && diskType !== 'mount')
     draft.refuse(info, 'Only mount volumes can have maxSize', 'set "type" to "mount"')
   if ((maxSize.number ?? Infinity) <= (size.number ?? 0))
     draft.refuse(info, 'Max size must be larger than size', 'raise "maxSize"')
   for (const at of constraints.items) {
-    const [field, operator, value] = at.items.map(({ text }) => text)
+    const [constraintField, operator, pathPattern] = at.items.map(({ text }) => text)
     const refuse = (reason: string) => draft.refuse(at, reason, constraintSuggestion, { reportedAt: constraints.path })
-    if (field !== 'path' || value === undefined) refuse('Unsupported constraint')
+    if (constraintField !== 'path' || pathPattern === undefined) refuse('Unsupported constraint')
     else if (operator !== 'LIKE' && operator !== 'UNLIKE') refuse(`unknown constraint operator ${operator}`)
-    else if (!isValidJavaRegex(value)) refuse('Invalid regular expression')
+    else if (!isValidJavaRegex(pathPattern)) refuse('Invalid regular expression')
     else checkConstraintIsStorable(draft, at)
   }
   if (info.at('profileName').text === '') draft.refuse(info.at('profileName'), 'must not be empty', 'remove it')
@@ -184,13 +184,13 @@ const rexrayOptions = new Map([
 ])
 
 function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath): void {
-  const name = volume.at('external', 'name')
+  const nameField = volume.at('external', 'name')
   const size = volume.at('external', 'size')
-  const options = volume.at('external', 'options')
-  const driver = options.at('dvdi/driver')
+  const driverOptions = volume.at('external', 'options')
+  const driver = driverOptions.at('dvdi/driver')
   const isDocker = draft.at('container', 'type').text === 'DOCKER'
   checkMount(draft, volume, !isDocker)
-  if (!name.text) draft.refuse(name, 'must not be empty', 'name the volume')
+  if (!nameField.text) draft.refuse(nameField, 'must not be empty', 'name the volume')
   if (!label.test(driver.text ?? ''))
     draft.refuse(
       driver,
@@ -198,13 +198,13 @@ function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWit
       'for example "options": {"dvdi/driver": "rexray"}',
       { reportedAt: [...volume.path, 'external', 'options("dvdi/driver")'] },
     )
-  for (const [key, optionField] of options.fields) {
-    const pattern = driver.text === 'rexray' ? rexrayOptions.get(key) : undefined
-    if (!optionName.test(key)) draft.refuse(optionField, 'is no name of an option', 'begin it with "dvdi/"')
-    else if (isDocker && key !== 'dvdi/driver')
+  for (const [optionKey, optionField] of driverOptions.fields) {
+    const valuePattern = driver.text === 'rexray' ? rexrayOptions.get(optionKey) : undefined
+    if (!optionName.test(optionKey)) draft.refuse(optionField, 'is no name of an option', 'begin it with "dvdi/"')
+    else if (isDocker && optionKey !== 'dvdi/driver')
       draft.refuse(optionField, 'must only contain dvdi/driver', 'remove it, or use "type": "MESOS"')
-    else if (pattern?.test(optionField.text ?? '') === false)
-      draft.refuse(optionField, `must match ${pattern.source}`, 'correct or remove it')
+    else if (valuePattern?.test(optionField.text ?? '') === false)
+      draft.refuse(optionField, `must match ${valuePattern.source}`, 'correct or remove it')
   }
   if (isDocker && size.isThere) draft.refuse(size, 'must be undefined for Docker containers', 'remove it')
   else if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in GiB, or remove it')
@@ -238,49 +238,49 @@ function csiVolume(
   isAllSingleWriter: boolean,
 ): void {
   const capability = volume.at('external', 'options', 'capability')
-  const access = capability.at('accessMode')
-  const type = capability.at('accessType')
-  const instances = draft.at('instances')
-  const { text: mode = '' } = access
+  const accessModeField = capability.at('accessMode')
+  const accessType = capability.at('accessType')
+  const instancesField = draft.at('instances')
+  const { text: accessMode = '' } = accessModeField
   const isWritable = volume.at('mode').text === 'RW'
-  if (!accessModes.includes(mode))
+  if (!accessModes.includes(accessMode))
     draft.refuse(
-      access,
+      accessModeField,
       'CSI options.access.mode is invalid.',
       `use one of ${accessModes.join(', ')}`,
       issueCausesHttp500,
     )
-  else if (type.text !== 'block' && type.text !== 'mount')
-    draft.refuse(type, 'is invalid', 'write "block" or "mount"', issueCausesHttp500)
-  else if (type.text === 'mount' && !capability.at('fsType').isThere)
+  else if (accessType.text !== 'block' && accessType.text !== 'mount')
+    draft.refuse(accessType, 'is invalid', 'write "block" or "mount"', issueCausesHttp500)
+  else if (accessType.text === 'mount' && !capability.at('fsType').isThere)
     draft.refuse(
       capability,
       'fsType must be specified with mount access type CSI volumes.',
       'add "fsType"',
       issueCausesHttp500,
     )
-  else if (isWritable && mode.endsWith('READER_ONLY'))
+  else if (isWritable && accessMode.endsWith('READER_ONLY'))
     draft.refuse(volume, 'CSI volume must be mounted readonly with a read-only access mode', 'write "mode": "RO"')
-  else if ((instances.number ?? 1) > 1 && (mode.startsWith('SINGLE') || isAllSingleWriter))
+  else if ((instancesField.number ?? 1) > 1 && (accessMode.startsWith('SINGLE') || isAllSingleWriter))
     draft.refuse(
-      instances,
-      `got ${instances.number}, expected 1 or less`,
-      `write 1, or use another access mode than ${mode}`,
+      instancesField,
+      `got ${instancesField.number}, expected 1 or less`,
+      `write 1, or use another access mode than ${accessMode}`,
     )
 }
 
 export function validatePodVolumes(draft: DefinitionUnderValidation): void {
   const { items: volumes, path } = draft.at('volumes')
-  const names = pluckFieldFromEachItem(volumes, 'name')
-  const mounts = draft
+  const volumeNames = pluckFieldFromEachItem(volumes, 'name')
+  const mountNames = draft
     .at('containers')
-    .items.flatMap(item => pluckFieldFromEachItem(item.at('volumeMounts').items, 'name'))
-  draft.refuseRepeated(names, 'volume names must be unique', path)
-  for (const mount of mounts)
-    if (!names.some(({ text }) => text === mount.text))
-      draft.refuse(mount, 'Referenced Volume in VolumeMount should exist', 'add it to "volumes"')
+    .items.flatMap(container => pluckFieldFromEachItem(container.at('volumeMounts').items, 'name'))
+  draft.refuseRepeated(volumeNames, 'volume names must be unique', path)
+  for (const mountName of mountNames)
+    if (!volumeNames.some(({ text }) => text === mountName.text))
+      draft.refuse(mountName, 'Referenced Volume in VolumeMount should exist', 'add it to "volumes"')
   for (const volume of volumes) {
-    if (!mounts.some(({ text }) => text === volume.at('name').text))
+    if (!mountNames.some(({ text }) => text === volume.at('name').text))
       draft.refuse(
         volume,
         'volume must be referenced by at least one container',

@@ -50,19 +50,19 @@ export class ApplicableLines {
   /** Set in the final pass, in which the host name no longer changes. */
   #finalHostName: string | undefined
 
-  private constructor(path: string, destination: SshDestination, files: SshFileCache) {
-    this.#path = path
+  private constructor(configPath: string, destination: SshDestination, fileCache: SshFileCache) {
+    this.#path = configPath
     this.#destination = destination
-    this.#files = files
+    this.#files = fileCache
   }
 
   /** @throws SshConfigLineError, or the error of a file that can't be read */
-  static async find(path: string, destination: SshDestination, files: SshFileCache): Promise<ApplicableLines> {
-    const lines = new ApplicableLines(path, destination, files)
-    await lines.#readFile(path, true, 0)
-    lines.#finalHostName = lines.hostName
-    if (lines.#wantsFinalPass) await lines.#readFile(path, true, 0)
-    return lines
+  static async find(configPath: string, destination: SshDestination, files: SshFileCache): Promise<ApplicableLines> {
+    const applicableLines = new ApplicableLines(configPath, destination, files)
+    await applicableLines.#readFile(configPath, true, 0)
+    applicableLines.#finalHostName = applicableLines.hostName
+    if (applicableLines.#wantsFinalPass) await applicableLines.#readFile(configPath, true, 0)
+    return applicableLines
   }
 
   /** The name or address that is dialled. */
@@ -78,8 +78,8 @@ export class ApplicableLines {
     return this.first.get(keyword)?.args[0]
   }
 
-  note({ location }: Pick<SshConfigLine, 'location'>, text: string, concern: SshConcern = 'always'): void {
-    this.notes.push({ concern, text: `${location}: ${text}.` })
+  note({ location }: Pick<SshConfigLine, 'location'>, noteText: string, concern: SshConcern = 'always'): void {
+    this.notes.push({ concern, text: `${location}: ${noteText}.` })
   }
 
   get #writtenHostName(): string {
@@ -87,8 +87,8 @@ export class ApplicableLines {
     return this.valueOf('hostname')?.replaceAll(/%[h%]/g, token => (token === '%h' ? host : '%')) ?? host
   }
 
-  async #readFile(path: string, outer: BlockApplies, depth: number): Promise<void> {
-    const { lines, untrusted } = await this.#files.config(path)
+  async #readFile(configPath: string, outer: BlockApplies, depth: number): Promise<void> {
+    const { lines, untrusted } = await this.#files.config(configPath)
     if (outer !== false) this.untrustedFile ??= untrusted
     let blockApplies = outer
     for (const line of lines) {
@@ -101,11 +101,11 @@ export class ApplicableLines {
     }
   }
 
-  #evaluateBlock(line: SshConfigLine): BlockApplies {
-    if (!this.#isUsable(line)) return false
+  #evaluateBlock(blockLine: SshConfigLine): BlockApplies {
+    if (!this.#isUsable(blockLine)) return false
     const originalHost = this.#destination.host
-    if (line.keyword === 'host') return matchesSshPatterns(line.args, this.#finalHostName ?? originalHost)
-    return evaluateMatch(line, {
+    if (blockLine.keyword === 'host') return matchesSshPatterns(blockLine.args, this.#finalHostName ?? originalHost)
+    return evaluateMatch(blockLine, {
       host: this.#finalHostName ?? this.#writtenHostName,
       originalHost,
       user: this.user,
@@ -123,8 +123,8 @@ export class ApplicableLines {
         `this file includes itself, or nests deeper than ${maxIncludeDepth} files`,
         'remove that Include',
       )
-    for (const pattern of line.args) {
-      for (const path of await this.#findIncluded(pattern, text => blockApplies !== false && this.note(line, text))) {
+    for (const glob of line.args) {
+      for (const path of await this.#findIncluded(glob, text => blockApplies !== false && this.note(line, text))) {
         if (blockApplies !== false) await this.#readFile(path, blockApplies, depth)
         else if (!this.#skippedFiles.has(path)) {
           // Only its `Match final` matters: ssh obeys that even in a file that does not apply.
@@ -135,17 +135,17 @@ export class ApplicableLines {
     }
   }
 
-  async #findIncluded(rawPattern: string, note: (text: string) => void): Promise<readonly string[]> {
+  async #findIncluded(rawPattern: string, addNote: (noteText: string) => void): Promise<readonly string[]> {
     const { host: alias, port = Number(this.valueOf('port') ?? 22) } = this.#destination
     const values = { alias, host: this.#finalHostName ?? this.#writtenHostName, port, user: this.user }
-    const pattern = expandTilde(expandPathTokens(rawPattern, values, token => note(`dcosctl can't expand ${token}`)))
-    if (isAbsolute(pattern)) return this.#files.glob(pattern)
+    const glob = expandTilde(expandPathTokens(rawPattern, values, token => addNote(`dcosctl can't expand ${token}`)))
+    if (isAbsolute(glob)) return this.#files.glob(glob)
     // Releases up to 0.4 looked only beside the configuration, so that place stays first.
     const defaultFolder = expandTilde('~/.ssh')
-    const ownFolder = resolve(dirname(this.#path))
-    const siblingFiles = ownFolder === defaultFolder ? [] : await this.#files.glob(`${ownFolder}/${pattern}`)
-    if (siblingFiles.length === 0) return this.#files.glob(`${defaultFolder}/${pattern}`)
-    note(`dcosctl takes ${rawPattern} from ${ownFolder}, and ssh from ~/.ssh; write the whole path`)
+    const configFolder = resolve(dirname(this.#path))
+    const siblingFiles = configFolder === defaultFolder ? [] : await this.#files.glob(`${configFolder}/${glob}`)
+    if (siblingFiles.length === 0) return this.#files.glob(`${defaultFolder}/${glob}`)
+    addNote(`dcosctl takes ${rawPattern} from ${configFolder}, and ssh from ~/.ssh; write the whole path`)
     return siblingFiles
   }
 

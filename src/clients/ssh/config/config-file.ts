@@ -26,19 +26,19 @@ const groupOrWorldWriteBits = 0o022
 
 /** A missing file and a folder are empty, as they are for ssh. @throws OperationError */
 export async function readSshConfigFile(path: string): Promise<SshConfigFile> {
-  const file = await ignoreMissing(open(path))
-  if (!file) return { lines: [] }
+  const fileHandle = await ignoreMissing(open(path))
+  if (!fileHandle) return { lines: [] }
   try {
     // Ask the open file, so that the owner is that of the text which is read.
-    const stats = await file.stat()
+    const stats = await fileHandle.stat()
     if (stats.isDirectory()) return { lines: [] }
-    const text = String(await readWithSizeLimit(file, maxFileBytes))
+    const text = String(await readWithSizeLimit(fileHandle, maxFileBytes))
     const lines = parseSshConfig(text).map(line => ({ ...line, location: `${path}:${line.lineNumber}` }))
     return { lines, untrusted: lines.length > 0 ? findWhyUntrusted(path, stats) : undefined }
   } catch (cause) {
     throw new OperationError(`${path} can't be read`, { cause })
   } finally {
-    await file.close()
+    await fileHandle.close()
   }
 }
 

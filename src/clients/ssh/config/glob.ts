@@ -12,15 +12,15 @@ export async function globPaths(pattern: string): Promise<readonly string[]> {
   return paths.filter(path => existsSync(path)).sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
 }
 
-async function findNames(folder: string, segment: string): Promise<readonly string[]> {
-  if (!/[*?[\\]/.test(segment)) return [segment]
-  const expression = new RegExp(`^${segment.replaceAll(/\[(!?)(.[^\]]*)\]|\\?./gs, toExpression)}$`, 's')
+async function findNames(folder: string, globSegment: string): Promise<readonly string[]> {
+  if (!/[*?[\\]/.test(globSegment)) return [globSegment]
+  const segmentRegex = new RegExp(`^${globSegment.replaceAll(/\[(!?)(.[^\]]*)\]|\\?./gs, toExpression)}$`, 's')
   const names = await readdir(`${folder}/`).catch(() => [])
-  return names.filter(name => expression.test(name) && (!name.startsWith('.') || segment.startsWith('.')))
+  return names.filter(name => segmentRegex.test(name) && (!name.startsWith('.') || globSegment.startsWith('.')))
 }
 
-function toExpression(piece: string, negation: string | undefined, members: string | undefined): string {
-  if (members !== undefined) return `[${negation ? '^' : ''}${members.replaceAll(/[\\\]^]/g, '\\$&')}]`
-  if (piece === '*') return '.*'
-  return piece === '?' ? '.' : piece.slice(-1).replace(/\W/, '\\$&')
+function toExpression(globToken: string, negation: string | undefined, bracketBody: string | undefined): string {
+  if (bracketBody !== undefined) return `[${negation ? '^' : ''}${bracketBody.replaceAll(/[\\\]^]/g, '\\$&')}]`
+  if (globToken === '*') return '.*'
+  return globToken === '?' ? '.' : globToken.slice(-1).replace(/\W/, '\\$&')
 }

@@ -34,42 +34,42 @@ const refusedKeywords: Readonly<Record<string, string>> = {
 
 /** @throws SshConfigLineError, or the error of a file that can't be read */
 export async function resolveSshHostSettings(
-  path: string,
+  configPath: string,
   destination: SshDestination,
-  files: SshFileCache,
+  fileCache: SshFileCache,
 ): Promise<SshHostSettings> {
-  const lines = await ApplicableLines.find(path, destination, files)
+  const lines = await ApplicableLines.find(configPath, destination, fileCache)
   const { first } = lines
-  const commandLine = isNone(first.get('proxycommand')?.args) ? undefined : first.get('proxycommand')
-  for (const line of first.values()) checkLine(line, lines, commandLine !== undefined)
+  const proxyCommandLine = isNone(first.get('proxycommand')?.args) ? undefined : first.get('proxycommand')
+  for (const line of first.values()) checkLine(line, lines, proxyCommandLine !== undefined)
   const portLine = first.get('port')
-  const login = {
+  const loginTokenValues = {
     alias: destination.host,
     host: lines.hostName,
     port: destination.port ?? (portLine ? parseAt(portLine, () => parsePort(portLine.args[0] ?? '')) : 22),
     user: lines.user,
     hostKeyAlias: lines.valueOf('hostkeyalias')?.toLowerCase(),
   }
-  const jumpLine = first.get('proxyjump') ?? (commandLine ? undefined : first.get('proxycommand'))
-  const proxyJump = jumpLine && { hosts: readJumpHosts(jumpLine, login), location: jumpLine.location }
+  const jumpLine = first.get('proxyjump') ?? (proxyCommandLine ? undefined : first.get('proxycommand'))
+  const proxyJump = jumpLine && { hosts: readJumpHosts(jumpLine, loginTokenValues), location: jumpLine.location }
   const lastJump = proxyJump?.hosts.at(-1)
-  const values = { ...login, jumpHost: lastJump && parseJumpHost(lastJump).host }
-  const pathsOf = (line: SshConfigLine) =>
+  const values = { ...loginTokenValues, jumpHost: lastJump && parseJumpHost(lastJump).host }
+  const expandPaths = (line: SshConfigLine) =>
     line.args.map(path => expandPathTokens(path, values, token => lines.note(line, `dcosctl can't expand ${token}`)))
   const agentLine = first.get('identityagent')
   const knownHostsLine = first.get('userknownhostsfile')
-  const identityFiles = [...lines.identityFiles].flatMap(pathsOf)
+  const identityFiles = [...lines.identityFiles].flatMap(expandPaths)
   return {
     ...values,
     hasUser: destination.user !== undefined || first.has('user'),
     addressFamily: ({ inet: 4, inet6: 6 } as const)[lines.valueOf('addressfamily')?.toLowerCase() ?? ''],
     identityFiles: identityFiles.length > 0 ? [...new Set(identityFiles.filter(file => !isNone([file])))] : undefined,
     identitiesOnly: /^(yes|true)$/i.test(lines.valueOf('identitiesonly') ?? ''),
-    identityAgent: agentLine && pathsOf(agentLine)[0],
+    identityAgent: agentLine && expandPaths(agentLine)[0],
     certificateFile: lines.valueOf('certificatefile'),
     proxyJump,
-    proxyCommand: commandLine && buildProxyCommand(commandLine, values, lines.untrustedFile),
-    userKnownHostsFiles: knownHostsLine && pathsOf(knownHostsLine),
+    proxyCommand: proxyCommandLine && buildProxyCommand(proxyCommandLine, values, lines.untrustedFile),
+    userKnownHostsFiles: knownHostsLine && expandPaths(knownHostsLine),
     globalKnownHostsFiles: first.get('globalknownhostsfile')?.args,
     notes: lines.notes,
   }
@@ -91,9 +91,9 @@ function checkLine(line: SshConfigLine, lines: ApplicableLines, hasProxyCommand:
   if (keyword === 'user' && /%|\$\{/.test(value)) lines.note(line, 'dcosctl expands no tokens in User', 'login')
 }
 
-function readJumpHosts(line: SshConfigLine, values: SshTokenValues): readonly string[] {
+function readJumpHosts(line: SshConfigLine, tokenValues: SshTokenValues): readonly string[] {
   if (isNone(line.args)) return []
-  const expand = (jump: string) => jump.replaceAll(/%([%hnpr])/g, (_, token) => getTokenValue(token, values) ?? '')
+  const expand = (jump: string) => jump.replaceAll(/%([%hnpr])/g, (_, token) => getTokenValue(token, tokenValues) ?? '')
   const rawJumps = line.args.join('').replace(/#.*/, '').split(',')
   const hosts = rawJumps.filter(jump => jump !== '').map(jump => (jump.startsWith('ssh://') ? jump : expand(jump)))
   parseAt(line, () => hosts.map(parseJumpHost))

@@ -26,8 +26,8 @@ interface UnsupportedKeyword {
   readonly agreesWith?: RegExp
 }
 
-const unsupported = (keywords: string, concern: SshConcern, agreesWith?: RegExp) =>
-  words(keywords).map(keyword => [keyword, { concern, ...(agreesWith && { agreesWith }) }] as const)
+const unsupported = (keywordText: string, concern: SshConcern, agreesWith?: RegExp) =>
+  words(keywordText).map(keyword => [keyword, { concern, ...(agreesWith && { agreesWith }) }] as const)
 
 export const offValue = /^(no|false|none)$/i
 

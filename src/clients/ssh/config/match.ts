@@ -30,10 +30,10 @@ interface Criterion {
 
 /** A block with `exec` or an unknown criterion is undecided, unless another criterion rules it out. */
 export function evaluateMatch(line: SshConfigLine, facts: MatchFacts): BlockApplies {
-  const results = parseCriteria(line).map(criterion => ({ ...criterion, isMet: evaluateCriterion(criterion, facts) }))
-  if (results.some(({ isMet, isNegated }) => isMet === isNegated)) return false
-  const openCriterion = results.find(({ isMet }) => isMet === undefined)
-  return openCriterion ? { location: line.location, condition: `Match ${openCriterion.name}` } : true
+  const criteria = parseCriteria(line).map(criterion => ({ ...criterion, isMet: evaluateCriterion(criterion, facts) }))
+  if (criteria.some(({ isMet, isNegated }) => isMet === isNegated)) return false
+  const undecidedCriterion = criteria.find(({ isMet }) => isMet === undefined)
+  return undecidedCriterion ? { location: line.location, condition: `Match ${undecidedCriterion.name}` } : true
 }
 
 /** True if the line makes ssh read the configuration a second time. */
@@ -55,7 +55,7 @@ function parseCriteria({ args }: SshConfigLine): readonly Criterion[] {
 function evaluateCriterion({ name, patterns }: Criterion, facts: MatchFacts): boolean | undefined {
   if (patterns === undefined) return undefined
   const matchesHost = (host: string) => matchesSshPatterns(patterns.toLowerCase().split(','), host.toLowerCase())
-  const matches = (value: string) => matchesSshPatterns(patterns.split(','), value)
+  const matchesPatterns = (userOrTag: string) => matchesSshPatterns(patterns.split(','), userOrTag)
   switch (name) {
     case 'all':
       return true
@@ -67,11 +67,11 @@ function evaluateCriterion({ name, patterns }: Criterion, facts: MatchFacts): bo
     case 'originalhost':
       return matchesHost(facts.originalHost)
     case 'user':
-      return matches(facts.user)
+      return matchesPatterns(facts.user)
     case 'localuser':
-      return matches(facts.localUser())
+      return matchesPatterns(facts.localUser())
     case 'tagged':
-      return facts.tag === '' ? patterns === '' : facts.tag === undefined ? undefined : matches(facts.tag)
+      return facts.tag === '' ? patterns === '' : facts.tag === undefined ? undefined : matchesPatterns(facts.tag)
     default:
       return undefined
   }

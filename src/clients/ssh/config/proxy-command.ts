@@ -23,19 +23,19 @@ const plainUser = /^\w[\w.@-]*$/
  */
 export function buildProxyCommand(
   line: SshConfigLine,
-  values: SshTokenValues,
+  tokenValues: SshTokenValues,
   untrusted: UntrustedSshFile | undefined,
 ): ProxyCommand {
   if (untrusted) throw new SshConfigLineError(line, `ProxyCommand is not run: ${untrusted.reason}`, untrusted.remedy)
-  const command = line.rawValue.replaceAll(/%(.?)/g, (match, token: string) => {
-    const value = /[%hknpr]/.test(token) ? getTokenValue(token, values) : undefined
+  const command = line.rawValue.replaceAll(/%(.?)/g, (tokenText, token: string) => {
+    const value = /[%hknpr]/.test(token) ? getTokenValue(token, tokenValues) : undefined
     if (value === undefined)
-      throw new SshConfigLineError(line, `ProxyCommand has no token ${match}`, 'write %% for a percent sign')
+      throw new SshConfigLineError(line, `ProxyCommand has no token ${tokenText}`, 'write %% for a percent sign')
     if (token === '%' || (token === 'r' ? plainUser : plainHost).test(value)) return value
     throw new SshConfigLineError(
       line,
-      `ProxyCommand is not run: ${match} would be ${JSON.stringify(value)}, which is not a plain name`,
-      `if that name is right, give it a Host block whose ProxyCommand has no ${match}`,
+      `ProxyCommand is not run: ${tokenText} would be ${JSON.stringify(value)}, which is not a plain name`,
+      `if that name is right, give it a Host block whose ProxyCommand has no ${tokenText}`,
     )
   })
   return { command, location: line.location }

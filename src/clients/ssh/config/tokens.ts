@@ -18,7 +18,7 @@ export interface SshTokenValues {
 /** Returns the value of a token such as `h`, or undefined if there is no such token. */
 export function getTokenValue(token: string, values: SshTokenValues): string | undefined {
   const { alias, host, port, user, hostKeyAlias, jumpHost = '' } = values
-  const tokens: Readonly<Record<string, () => unknown>> = {
+  const getterByToken: Readonly<Record<string, () => unknown>> = {
     '%': () => '%',
     C: () => createHash('sha1').update(`${hostname()}${host}${port}${user}${jumpHost}`).digest('hex'),
     d: homedir,
@@ -33,16 +33,16 @@ export function getTokenValue(token: string, values: SshTokenValues): string | u
     r: () => user,
     u: () => userInfo().username,
   }
-  return tokens[token]?.()?.toString()
+  return getterByToken[token]?.()?.toString()
 }
 
 /** Expands a path, except for a leading `~/`. What can't be expanded stays in place, and is passed to `onUnknown`. */
 export function expandPathTokens(path: string, values: SshTokenValues, onUnknown: (tokenText: string) => void): string {
-  return path.replaceAll(/^~[^/]+|%(.?)|\$\{([^}]*)\}/g, (match, token?: string, variable?: string) => {
-    const ownHome = () => (match === `~${userInfo().username}` ? expandTilde('~') : undefined)
-    const value =
-      token !== undefined ? getTokenValue(token, values) : variable !== undefined ? process.env[variable] : ownHome()
-    if (value === undefined) onUnknown(match)
-    return value ?? match
+  return path.replaceAll(/^~[^/]+|%(.?)|\$\{([^}]*)\}/g, (tokenText, letter?: string, variable?: string) => {
+    const ownHome = () => (tokenText === `~${userInfo().username}` ? expandTilde('~') : undefined)
+    const expansion =
+      letter !== undefined ? getTokenValue(letter, values) : variable !== undefined ? process.env[variable] : ownHome()
+    if (expansion === undefined) onUnknown(tokenText)
+    return expansion ?? tokenText
   })
 }

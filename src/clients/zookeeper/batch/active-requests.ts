@@ -10,11 +10,11 @@ export class InFlightRequestLimiter {
     this.#limit = limit
   }
 
-  add(bytes: number, end: Promise<void>): void {
-    const guardedEnd = end.catch((error: unknown) => {
+  add(bytes: number, completion: Promise<void>): void {
+    const guardedCompletion = completion.catch((error: unknown) => {
       this.#failure ??= { error }
     })
-    this.#all.push({ bytes, end: guardedEnd })
+    this.#all.push({ bytes, end: guardedCompletion })
     this.#bytes += bytes
   }
 

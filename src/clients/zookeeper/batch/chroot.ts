@@ -29,15 +29,15 @@ const createRequests: ReadonlySet<number> = new Set([
 ])
 
 /** Skips the fields that follow the path in a request. @throws TypeError for an unknown kind of request */
-function skipRequestFields(type: number, reader: JuteReader): void {
-  if (createRequests.has(type)) {
+function skipRequestFields(opCode: number, reader: JuteReader): void {
+  if (createRequests.has(opCode)) {
     reader.buffer()
     reader.acls()
     reader.int()
-    if (type === opCodes.createTtl) reader.long()
+    if (opCode === opCodes.createTtl) reader.long()
     return
   }
-  switch (type) {
+  switch (opCode) {
     case opCodes.setData:
       reader.buffer()
       reader.int()
@@ -62,25 +62,25 @@ function skipRequestFields(type: number, reader: JuteReader): void {
     case opCodes.sync:
       return
     default:
-      throw new TypeError(`the paths in a request of type ${type} are unknown, so it can't be sent below a chroot`)
+      throw new TypeError(`the paths in a request of type ${opCode} are unknown, so it can't be sent below a chroot`)
   }
 }
 
 /** Copies the bytes that `skipFields` passes. */
 function copySkipped(reader: JuteReader, writer: FrameWriter, skipFields: () => void): void {
-  const start = reader.pos
+  const startOffset = reader.pos
   skipFields()
-  writer.raw(reader.bytes.subarray(start, reader.pos))
+  writer.raw(reader.bytes.subarray(startOffset, reader.pos))
 }
 
 /** Copies a multi's headers, and calls `copyPart` after each but the last. */
-function copyMulti(reader: JuteReader, writer: FrameWriter, copyPart: (type: number) => void): void {
+function copyMulti(reader: JuteReader, writer: FrameWriter, copyPart: (opCode: number) => void): void {
   for (;;) {
-    const type = reader.int()
+    const opCode = reader.int()
     const isLast = reader.boolean()
-    writer.int(type).boolean(isLast).int(reader.int())
+    writer.int(opCode).boolean(isLast).int(reader.int())
     if (isLast) return
-    copyPart(type)
+    copyPart(opCode)
   }
 }
 
@@ -88,48 +88,48 @@ export class ChrootTranslator {
   readonly #prefix: ByteString
   readonly #scratch = new FrameWriter()
 
-  constructor(prefix: ByteString) {
-    this.#prefix = prefix
+  constructor(chrootPrefix: ByteString) {
+    this.#prefix = chrootPrefix
   }
 
-  /** Returns the request that `body` writes, with the server's paths. */
-  encodeRequest(type: number, body: (writer: FrameWriter) => void): Buffer {
-    const to = this.#scratch
-    to.take() // Discards what a request that threw has left.
-    body(to)
-    if (requestsWithoutPath.has(type)) return to.take()
-    const reader = new JuteReader(to.take())
-    const copyPart = (partType: number) => {
-      to.string(addChroot(this.#prefix, reader.string()))
-      copySkipped(reader, to, () => skipRequestFields(partType, reader))
+  /** Returns the request that `writeBody` writes, with the server's paths. */
+  encodeRequest(opCode: number, writeBody: (writer: FrameWriter) => void): Buffer {
+    const scratchWriter = this.#scratch
+    scratchWriter.take() // Discards what a request that threw has left.
+    writeBody(scratchWriter)
+    if (requestsWithoutPath.has(opCode)) return scratchWriter.take()
+    const reader = new JuteReader(scratchWriter.take())
+    const copyPart = (partOpCode: number) => {
+      scratchWriter.string(addChroot(this.#prefix, reader.string()))
+      copySkipped(reader, scratchWriter, () => skipRequestFields(partOpCode, reader))
     }
-    if (type === opCodes.multi || type === opCodes.multiRead) copyMulti(reader, to, copyPart)
-    else copyPart(type)
-    return to.take()
+    if (opCode === opCodes.multi || opCode === opCodes.multiRead) copyMulti(reader, scratchWriter, copyPart)
+    else copyPart(opCode)
+    return scratchWriter.take()
   }
 
   /** Returns a successful response, with the names of created znodes as seen from the chroot. */
-  decodeResponse(type: number, reader: JuteReader): JuteReader {
-    if (type !== opCodes.multi && !createRequests.has(type)) return reader
+  decodeResponse(opCode: number, reader: JuteReader): JuteReader {
+    if (opCode !== opCodes.multi && !createRequests.has(opCode)) return reader
     const writer = this.#scratch
     writer.take()
-    const copyPart = (partType: number) => {
-      if (createRequests.has(partType)) {
-        const path = reader.string()
-        writer.string(stripChroot(this.#prefix, path) ?? path)
+    const copyPart = (partOpCode: number) => {
+      if (createRequests.has(partOpCode)) {
+        const createdPath = reader.string()
+        writer.string(stripChroot(this.#prefix, createdPath) ?? createdPath)
       }
       copySkipped(reader, writer, () => {
-        reader.pos += countFixedResponseBytes(partType)
+        reader.pos += countFixedResponseBytes(partOpCode)
       })
     }
-    if (type === opCodes.multi) copyMulti(reader, writer, copyPart)
-    else copyPart(type)
+    if (opCode === opCodes.multi) copyMulti(reader, writer, copyPart)
+    else copyPart(opCode)
     return new JuteReader(writer.take())
   }
 }
 
 /** Returns the size of a write's response without its path: a stat, an error code, or nothing. */
-function countFixedResponseBytes(type: number): number {
-  if (type === opCodes.error) return 4
-  return type === opCodes.setData || (createRequests.has(type) && type !== opCodes.create) ? statBytes : 0
+function countFixedResponseBytes(opCode: number): number {
+  if (opCode === opCodes.error) return 4
+  return opCode === opCodes.setData || (createRequests.has(opCode) && opCode !== opCodes.create) ? statBytes : 0
 }

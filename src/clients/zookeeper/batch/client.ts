@@ -41,13 +41,13 @@ export interface BatchClientOptions {
 }
 
 /**
- * Receives a response. If `error` is 0, `body` holds it, and is valid only during the call. `zxid` is the state from
+ * Receives a response. If `error` is 0, `bodyReader` holds it, and is valid only during the call. `zxid` is the state from
  * which the server answered.
  */
-export type BatchReplyHandler = (error: number, body: JuteReader, zxid: bigint) => void
+export type BatchReplyHandler = (error: number, bodyReader: JuteReader, zxid: bigint) => void
 
-/** Receives a watch event, in its place among the responses. `type` is a Watcher.Event.EventType. */
-type WatchEventHandler = (type: number, path: ByteString) => void
+/** Receives a watch event, in its place among the responses. `eventType` is a Watcher.Event.EventType. */
+type WatchEventHandler = (eventType: number, path: ByteString) => void
 
 interface PendingRequest {
   readonly xid: number
@@ -66,10 +66,10 @@ const flushThresholdBytes = 64 * 1024
  */
 export async function openBatchClient(options: BatchClientOptions): Promise<BatchClient> {
   const { dial: servers, timeoutMs, auth } = options
-  const failures: string[] = []
+  const failureMessages: string[] = []
   let refusal: ZookeeperRefusedError | undefined
   for (const server of servers) {
-    const startedAt = performance.now()
+    const attemptStartMs = performance.now()
     let client: BatchClient | undefined
     try {
       client = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
@@ -79,12 +79,12 @@ export async function openBatchClient(options: BatchClientOptions): Promise<Batc
       return client
     } catch (error) {
       client?.drop(errorMessage(error))
-      logFailedConnectionAttempt(server, 'opening a batch', startedAt, error)
+      logFailedConnectionAttempt(server, 'opening a batch', attemptStartMs, error)
       refusal ??= findRefusal(error)
-      failures.push(`${server.name}: ${errorMessage(error)}`)
+      failureMessages.push(`${server.name}: ${errorMessage(error)}`)
     }
   }
-  throw refusal ?? new NoZookeeperServerError(`No ZooKeeper server answered (${failures.join('; ')})`)
+  throw refusal ?? new NoZookeeperServerError(`No ZooKeeper server answered (${failureMessages.join('; ')})`)
 }
 
 export class BatchClient {
@@ -119,14 +119,14 @@ export class BatchClient {
   #translator: ChrootTranslator | undefined
   onWatchEvent: WatchEventHandler | undefined
 
-  constructor(socket: Duplex, serverName: string, timeoutMs: number, auth: Secret | undefined) {
+  constructor(socket: Duplex, serverName: string, timeoutMs: number, digestCredentials: Secret | undefined) {
     this.#connection = socket
     this.to = serverName
     this.#timeoutMs = timeoutMs
-    this.#auth = auth !== undefined
+    this.#auth = digestCredentials !== undefined
     this.opened = this.#opening.promise
     this.opened.catch(() => {}) // Avoids an unhandled rejection if `openBatchClient` has stopped waiting.
-    socket.on('data', (piece: Buffer) => this.#receive(piece))
+    socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('error', error => {
       if (findRefusal(error)) this.#opening.reject(error)
       this.drop(errorMessage(error))
@@ -136,14 +136,14 @@ export class BatchClient {
     this.#ticker = setInterval(() => this.#look(), Math.max(50, timeoutMs / 12))
     this.#ticker.unref()
     this.#writer.begin().int(0).long(0n).int(timeoutMs).long(0n).buffer(Buffer.alloc(16)).boolean(false).end()
-    if (auth) {
+    if (digestCredentials) {
       this.#writer
         .begin()
         .int(reservedXids.auth)
         .int(opCodes.auth)
         .int(0)
         .string('digest')
-        .buffer(Buffer.from(auth.reveal()))
+        .buffer(Buffer.from(digestCredentials.reveal()))
         .end()
     }
     this.send()
@@ -165,17 +165,17 @@ export class BatchClient {
   }
 
   /** Queues a request. `reply` is called exactly once, with `connectionLoss` if the connection was lost. */
-  ask(type: number, body: (writer: FrameWriter) => void, reply: BatchReplyHandler): void {
+  ask(type: number, writeBody: (writer: FrameWriter) => void, reply: BatchReplyHandler): void {
     if (this.why !== undefined) {
       reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
       return
     }
-    const translatedBody = this.#translator?.encodeRequest(type, body)
+    const translatedBody = this.#translator?.encodeRequest(type, writeBody)
     this.#xid = (this.#xid % 0x7fff_ffff) + 1
     this.#pendingRequests.push({ xid: this.#xid, type, sentAt: performance.now(), reply })
     this.#writer.begin().int(this.#xid).int(type)
     if (translatedBody) this.#writer.raw(translatedBody)
-    else body(this.#writer)
+    else writeBody(this.#writer)
     this.#writer.end()
     if (this.#writer.waiting >= flushThresholdBytes) this.send()
     if (this.#willSend || this.#writer.waiting === 0) return
@@ -188,16 +188,16 @@ export class BatchClient {
   }
 
   /** Like `ask`, for requests that contain only a path, and a `watch` flag if they have one. */
-  askPath(type: number, path: ByteString, onReply: BatchReplyHandler): void {
-    const hasFlag = type === opCodes.getData || type === opCodes.exists || type === opCodes.getChildren2
-    this.ask(type, writer => (hasFlag ? writer.string(path).boolean(false) : writer.string(path)), onReply)
+  askPath(opCode: number, path: ByteString, onReply: BatchReplyHandler): void {
+    const hasWatchFlag = opCode === opCodes.getData || opCode === opCodes.exists || opCode === opCodes.getChildren2
+    this.ask(opCode, writer => (hasWatchFlag ? writer.string(path).boolean(false) : writer.string(path)), onReply)
   }
 
   /** Sends a request and returns a copy of the response body. @throws ZooKeeperError */
-  call(type: number, operation: string, body: (writer: FrameWriter) => void): Promise<JuteReader> {
+  call(opCode: number, requestLabel: string, writeBody: (writer: FrameWriter) => void): Promise<JuteReader> {
     return new Promise((resolve, reject) => {
-      this.ask(type, body, (error, reader) => {
-        if (error !== 0) return reject(toZookeeperError(error, operation, this.why ?? ''))
+      this.ask(opCode, writeBody, (error, reader) => {
+        if (error !== 0) return reject(toZookeeperError(error, requestLabel, this.why ?? ''))
         resolve(new JuteReader(Buffer.from(reader.bytes.subarray(reader.pos, reader.end))))
       })
     })
@@ -217,37 +217,37 @@ export class BatchClient {
   async close(): Promise<void> {
     this.#isClosing = true
     if (this.why === undefined) {
-      const timeoutError = () => new OperationError('no answer to the end of the session')
+      const buildTimeoutError = () => new OperationError('no answer to the end of the session')
       const closeRequest = this.call(opCodes.closeSession, 'close', () => {})
       // If the server does not answer, the session will expire anyway.
-      await withTimeLimit(this.#timeoutMs / 6, closeRequest, timeoutError).catch(() => {})
+      await withTimeLimit(this.#timeoutMs / 6, closeRequest, buildTimeoutError).catch(() => {})
     }
     this.drop('closed here')
   }
 
   /** Closes the connection. Every unanswered request ends with `connectionLoss`. */
-  drop(reason: string): void {
+  drop(dropReason: string): void {
     if (this.why !== undefined) return
-    this.why = reason
-    const result = this.#isClosing ? 'closed' : formatConnectionLoss(reason)
+    this.why = dropReason
+    const outcome = this.#isClosing ? 'closed' : formatConnectionLoss(dropReason)
     if (this.#hasSession)
-      logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAt, result)
+      logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAt, outcome)
     clearInterval(this.#ticker)
     this.#connection.destroy()
-    this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${reason})`, false))
-    for (const request of this.#pendingRequests.slice(this.#answerCount))
-      request?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
-    this.#whenDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${reason})`, true))
+    this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${dropReason})`, false))
+    for (const pendingRequest of this.#pendingRequests.slice(this.#answerCount))
+      pendingRequest?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
+    this.#whenDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${dropReason})`, true))
   }
 
-  #receive(piece: Buffer): void {
+  #receive(chunk: Buffer): void {
     if (this.why !== undefined) return
     const now = performance.now()
     this.#heardAt = now
     try {
-      for (const frame of this.#frames.push(piece)) {
-        if (this.#hasSession) this.#answer(frame, now)
-        else this.#grant(frame)
+      for (const responseFrame of this.#frames.push(chunk)) {
+        if (this.#hasSession) this.#answer(responseFrame, now)
+        else this.#grant(responseFrame)
         if (this.why !== undefined) return
       }
     } catch (error) {
@@ -256,14 +256,14 @@ export class BatchClient {
     if (this.why === undefined) this.#onData()
   }
 
-  /** Calls `askMore` now and after each chunk of responses, until `completion` settles. @throws if `completion` rejects */
-  async pumpRequests(askMore: () => void, completion: Promise<void>): Promise<void> {
+  /** Calls `queueMoreRequests` now and after each chunk of responses, until `completion` settles. @throws if `completion` rejects */
+  async pumpRequests(queueMoreRequests: () => void, completion: Promise<void>): Promise<void> {
     // If the last reply's handler throws, no other request is left to report the dropped connection.
     const connectionLoss = Promise.withResolvers<never>()
     this.#whenDropped = connectionLoss.reject
-    this.#onData = askMore
+    this.#onData = queueMoreRequests
     try {
-      askMore()
+      queueMoreRequests()
       await Promise.race([completion, connectionLoss.promise])
     } finally {
       this.#whenDropped = () => {}
@@ -271,24 +271,24 @@ export class BatchClient {
     }
   }
 
-  #grant(frame: Buffer): void {
-    if (!isHandshakeResponse(frame))
+  #grant(handshakeFrame: Buffer): void {
+    if (!isHandshakeResponse(handshakeFrame))
       throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
-    const grantedMs = frame.readInt32BE(8)
-    if (grantedMs <= 0) throw new ZookeeperProtocolError('it granted no session')
-    this.#timeoutMs = grantedMs
+    const grantedTimeoutMs = handshakeFrame.readInt32BE(8)
+    if (grantedTimeoutMs <= 0) throw new ZookeeperProtocolError('it granted no session')
+    this.#timeoutMs = grantedTimeoutMs
     this.#hasSession = true
     if (!this.#auth) this.#opening.resolve()
   }
 
   /** Handles one response. The frame starts with its length, xid, zxid and error code. */
-  #answer(frame: Buffer, now: number): void {
-    const xid = frame.readInt32BE(4)
-    const zxid = frame.readBigInt64BE(8)
-    const error = frame.readInt32BE(16)
+  #answer(responseFrame: Buffer, now: number): void {
+    const xid = responseFrame.readInt32BE(4)
+    const zxid = responseFrame.readBigInt64BE(8)
+    const error = responseFrame.readInt32BE(16)
     if (xid === reservedXids.ping) return
     if (xid === reservedXids.watch) {
-      this.#notify(new JuteReader(frame, 20))
+      this.#notify(new JuteReader(responseFrame, 20))
       return
     }
     if (zxid > 0n) this.zxid = zxid
@@ -299,26 +299,26 @@ export class BatchClient {
       } else this.#opening.resolve()
       return
     }
-    const request = this.#pendingRequests[this.#answerCount]
-    if (request?.xid !== xid)
-      throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${request?.xid ?? 'none'}`)
-    const reader = new JuteReader(frame, 20)
-    const body = error === 0 && this.#translator ? this.#translator.decodeResponse(request.type, reader) : reader
+    const pendingRequest = this.#pendingRequests[this.#answerCount]
+    if (pendingRequest?.xid !== xid)
+      throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${pendingRequest?.xid ?? 'none'}`)
+    const reader = new JuteReader(responseFrame, 20)
+    const body = error === 0 && this.#translator ? this.#translator.decodeResponse(pendingRequest.type, reader) : reader
     this.#pendingRequests[this.#answerCount++] = undefined
     if (this.#answerCount > 4096 && this.#answerCount * 2 > this.#pendingRequests.length) {
       this.#pendingRequests.splice(0, this.#answerCount)
       this.#answerCount = 0
     }
-    this.window.answered(now - request.sentAt, now)
-    request.reply(error, body, zxid)
+    this.window.answered(now - pendingRequest.sentAt, now)
+    pendingRequest.reply(error, body, zxid)
   }
 
   /** Handles a WatcherEvent: its type, the state of the session, and the path. */
-  #notify(event: JuteReader): void {
-    const type = event.int()
-    event.int()
-    const path = stripChroot(this.chroot, event.string())
-    if (path !== undefined) this.onWatchEvent?.(type, path)
+  #notify(eventReader: JuteReader): void {
+    const eventType = eventReader.int()
+    eventReader.int()
+    const eventPath = stripChroot(this.chroot, eventReader.string())
+    if (eventPath !== undefined) this.onWatchEvent?.(eventType, eventPath)
   }
 
   /** Keeps a quiet connection alive, and drops a silent one. */

@@ -25,51 +25,51 @@ export class FrameWriter {
   /** Returns what was written, and starts again with new memory. */
   take(): Buffer {
     const writtenBytes = this.#bytes.subarray(0, this.#offset)
-    const freeSpace = this.#bytes.subarray(this.#offset)
-    this.#bytes = freeSpace.length < 4096 ? Buffer.allocUnsafe(firstBytes) : freeSpace
+    const unusedBuffer = this.#bytes.subarray(this.#offset)
+    this.#bytes = unusedBuffer.length < 4096 ? Buffer.allocUnsafe(firstBytes) : unusedBuffer
     this.#offset = 0
     return writtenBytes
   }
 
-  int(value: number): this {
+  int(int32: number): this {
     this.#reserve(4)
-    this.#bytes.writeInt32BE(value, this.#offset)
+    this.#bytes.writeInt32BE(int32, this.#offset)
     this.#offset += 4
     return this
   }
 
-  long(value: bigint): this {
+  long(int64: bigint): this {
     this.#reserve(8)
-    this.#bytes.writeBigInt64BE(BigInt.asIntN(64, value), this.#offset)
+    this.#bytes.writeBigInt64BE(BigInt.asIntN(64, int64), this.#offset)
     this.#offset += 8
     return this
   }
 
-  boolean(value: boolean): this {
+  boolean(flag: boolean): this {
     this.#reserve(1)
-    this.#bytes[this.#offset++] = value ? 1 : 0
+    this.#bytes[this.#offset++] = flag ? 1 : 0
     return this
   }
 
-  string(value: ByteString): this {
-    this.#reserve(4 + value.length)
-    this.#bytes.writeInt32BE(value.length, this.#offset)
-    this.#bytes.write(value, this.#offset + 4, 'latin1')
-    this.#offset += 4 + value.length
+  string(byteString: ByteString): this {
+    this.#reserve(4 + byteString.length)
+    this.#bytes.writeInt32BE(byteString.length, this.#offset)
+    this.#bytes.write(byteString, this.#offset + 4, 'latin1')
+    this.#offset += 4 + byteString.length
     return this
   }
 
   /** Writes a byte array with its length. Null is written as length -1, which differs from an empty array. */
-  buffer(value: Uint8Array | null): this {
-    if (value === null) return this.int(-1)
-    return this.int(value.length).raw(value)
+  buffer(bytes: Uint8Array | null): this {
+    if (bytes === null) return this.int(-1)
+    return this.int(bytes.length).raw(bytes)
   }
 
   /** Writes bytes that are already encoded. */
-  raw(value: Uint8Array): this {
-    this.#reserve(value.length)
-    this.#bytes.set(value, this.#offset)
-    this.#offset += value.length
+  raw(encodedBytes: Uint8Array): this {
+    this.#reserve(encodedBytes.length)
+    this.#bytes.set(encodedBytes, this.#offset)
+    this.#offset += encodedBytes.length
     return this
   }
 

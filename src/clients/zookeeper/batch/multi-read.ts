@@ -36,10 +36,10 @@ export function readZnodesAtOnce<T>(
   onAnswer: () => T,
 ): Promise<MultiReadResult<T>> {
   const { promise, resolve, reject } = Promise.withResolvers<MultiReadResult<T>>()
-  client.ask(opCodes.multiRead, encodeRequest(paths), (error, body, zxid) => {
+  client.ask(opCodes.multiRead, encodeRequest(paths), (error, bodyReader, zxid) => {
     if (error !== 0) return reject(toZookeeperError(error, `read of ${paths.length} znodes`, client.why ?? ''))
     try {
-      resolve({ zxid, znodes: paths.map(path => readPart(body, path)), atAnswer: onAnswer() })
+      resolve({ zxid, znodes: paths.map(path => readPart(bodyReader, path)), atAnswer: onAnswer() })
     } catch (error) {
       reject(error)
     }
@@ -68,11 +68,11 @@ const encodeRequest = (paths: readonly ByteString[]) => (writer: FrameWriter) =>
 const toFailedRead = (path: ByteString, error: number): ReadZnode => ({ path, error, data: null, stat: Buffer.of() })
 
 function readPart(reader: JuteReader, path: ByteString): ReadZnode {
-  const type = reader.int()
+  const opCode = reader.int()
   const isEnd = reader.boolean()
   const error = reader.int()
-  if (!isEnd && type === opCodes.error && error !== 0) return toFailedRead(path, reader.int())
-  const data = type === opCodes.getData ? reader.buffer() : undefined
+  if (!isEnd && opCode === opCodes.error && error !== 0) return toFailedRead(path, reader.int())
+  const data = opCode === opCodes.getData ? reader.buffer() : undefined
   if (isEnd || data === undefined || reader.left < statBytes)
     throw new ZookeeperProtocolError(`the answer to a multiRead lacks ${path}`)
   reader.pos += statBytes

@@ -49,12 +49,12 @@ export function findFirstFailedOpInMulti(
   reader: JuteReader,
 ): { readonly index: number; readonly code: number } | undefined {
   for (let index = 0; ; index++) {
-    const type = reader.int()
+    const opCode = reader.int()
     const isLast = reader.boolean()
     const error = reader.int()
-    if (isLast || type !== -1) return undefined
-    const code = reader.int()
-    if (code !== 0 && code !== runtimeInconsistency) return { index, code: code || error }
+    if (isLast || opCode !== -1) return undefined
+    const errorCode = reader.int()
+    if (errorCode !== 0 && errorCode !== runtimeInconsistency) return { index, code: errorCode || error }
   }
 }
 

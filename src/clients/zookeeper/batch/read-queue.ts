@@ -25,22 +25,22 @@ export class ZnodeReadQueue {
     return this.#reads.length
   }
 
-  /** `dataBytes` is the size that the znode's data had when it was last seen. */
-  add(path: ByteString, dataBytes: number, onRead: QueuedRead['onRead']): void {
-    const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
-    const hasRoom = this.#requestBytes + requestBytes <= maxRequestBytes && this.#dataBytes + dataBytes <= maxDataBytes
+  /** `dataSize` is the size that the znode's data had when it was last seen. */
+  add(path: ByteString, dataSize: number, onRead: QueuedRead['onRead']): void {
+    const requestSize = requestBytesPerZnode + this.#client.chroot.length + path.length
+    const hasRoom = this.#requestBytes + requestSize <= maxRequestBytes && this.#dataBytes + dataSize <= maxDataBytes
     if (!hasRoom || this.size === maxZnodes) this.flush()
     this.#reads.push({ path, onRead })
-    this.#requestBytes += requestBytes
-    this.#dataBytes += dataBytes
+    this.#requestBytes += requestSize
+    this.#dataBytes += dataSize
   }
 
   flush(): void {
-    const reads = this.#reads
-    if (reads.length === 0) return
+    const queuedReads = this.#reads
+    if (queuedReads.length === 0) return
     this.#reads = []
     this.#requestBytes = 0
     this.#dataBytes = 0
-    sendMultiRead(this.#client, reads)
+    sendMultiRead(this.#client, queuedReads)
   }
 }

@@ -17,16 +17,16 @@ export class NoClusterIdError extends OperationError {
  * @throws NoClusterIdError if the znode is missing or does not contain a UUID
  */
 export async function readClusterId(session: ZookeeperSession): Promise<string> {
-  let text: string
+  let clusterId: string
   try {
-    text = (await session.get(path)).data.toString('utf8').trim()
+    clusterId = (await session.get(path)).data.toString('utf8').trim()
   } catch (error) {
     if (!(error instanceof NoNodeError)) throw error
     throw new NoClusterIdError(`ZooKeeper has no ${path}: this is no DC/OS cluster, or it has never come up`, {
       cause: error,
     })
   }
-  if (!shape.test(text))
-    throw new NoClusterIdError(`ZooKeeper's ${path} holds ${JSON.stringify(text.slice(0, 80))}, wanted a UUID`)
-  return text
+  if (!shape.test(clusterId))
+    throw new NoClusterIdError(`ZooKeeper's ${path} holds ${JSON.stringify(clusterId.slice(0, 80))}, wanted a UUID`)
+  return clusterId
 }

@@ -48,7 +48,7 @@ export interface SessionOptions extends SocketClientOptions {
 interface PendingRequest {
   readonly sentAt: number
   /** The library forgets a request whose response it could not read, so we keep this callback to fail it. */
-  fail(response: { readonly code: number }): void
+  fail(failure: { readonly code: number }): void
 }
 
 /**
@@ -85,7 +85,7 @@ export class SessionConnection {
     | {
         readonly server: ZookeeperEndpoint
         readonly sentAt: number
-        readonly finish: (failure: Error | undefined) => void
+        readonly finish: (handshakeError: Error | undefined) => void
       }
     | undefined
   #to: ZookeeperEndpoint | undefined
@@ -102,7 +102,7 @@ export class SessionConnection {
     this.#heardAt = now
     this.#sentAt = now
     this.lines = new ZookeeperSocketClient(options, {
-      granted: timeoutMs => this.#granted(timeoutMs),
+      granted: grantedTimeoutMs => this.#granted(grantedTimeoutMs),
       expired: () => this.end({ kind: 'expired' }, new SessionExpiredError('The ZooKeeper session has expired')),
       authFailed: () => this.end({ kind: 'closed' }, digestRefusedError()),
       heard: () => {
@@ -110,7 +110,7 @@ export class SessionConnection {
         this.#chunksHeard += 1
         this.#wake()
       },
-      gone: (reason, refusal) => this.#gone(reason, refusal),
+      gone: (lossReason, refusal) => this.#gone(lossReason, refusal),
     })
     if (options.auth) this.lines.client.addAuthInfo('digest', Buffer.from(options.auth.reveal()))
     this.#ticker = setInterval(() => this.#look(), Math.min(1000, Math.max(20, options.timeoutMs / 30)))
@@ -132,9 +132,9 @@ export class SessionConnection {
   }
 
   /** Subscribes to state changes, and returns a function that unsubscribes. */
-  listen(listener: (state: SessionState) => void): () => void {
-    this.#listeners.add(listener)
-    return () => void this.#listeners.delete(listener)
+  listen(stateListener: (state: SessionState) => void): () => void {
+    this.#listeners.add(stateListener)
+    return () => void this.#listeners.delete(stateListener)
   }
 
   /**
@@ -156,7 +156,7 @@ export class SessionConnection {
   /** Waits for a connection and sends the request. @throws ZookeeperConnectionLostError, which says whether the request was sent */
   async ask<T>(request: SessionRequest<T>, timeLimitMs: number): Promise<T> {
     const { label, commits } = request
-    const deadline = this.clock.monotonic() + timeLimitMs
+    const deadlineMs = this.clock.monotonic() + timeLimitMs
     try {
       await this.connected(timeLimitMs)
     } catch (error) {
@@ -171,9 +171,9 @@ export class SessionConnection {
     }
     const pendingRequest: PendingRequest = {
       sentAt,
-      fail: response => {
+      fail: failure => {
         onSettled()
-        const error = this.#end ?? toZookeeperError(response.code, label, this.lines.why)
+        const error = this.#end ?? toZookeeperError(failure.code, label, this.lines.why)
         reject(error)
         // The server closes the session after this answer.
         if (error instanceof ZookeeperRefusedError) this.end({ kind: 'closed' }, error)
@@ -184,11 +184,11 @@ export class SessionConnection {
     this.#sentAt = sentAt
     try {
       request.send(this.lines.client, {
-        done: value => {
+        done: responseValue => {
           onSettled()
           const answeredAt = this.clock.monotonic()
           this.#proof = renewLeaseOnResponse(this.#proof, { sentAt, answeredAt, isCommitted: commits }, this.#timeoutMs)
-          resolve(value)
+          resolve(responseValue)
         },
         failed: pendingRequest.fail,
       })
@@ -197,7 +197,7 @@ export class SessionConnection {
       throw error
     }
     return withTimeLimit(
-      deadline - sentAt,
+      deadlineMs - sentAt,
       promise,
       () => new ZookeeperConnectionLostError(`${label}: no answer within ${timeLimitMs} ms`, true),
     )
@@ -205,46 +205,46 @@ export class SessionConnection {
 
   /** Closes the session and waits for the server to confirm. No requests are possible afterwards. */
   async closeSession(timeLimitMs: number): Promise<void> {
-    const deadline = this.clock.monotonic() + timeLimitMs
+    const deadlineMs = this.clock.monotonic() + timeLimitMs
     await this.#until(() => this.#pendingRequests.size === 0 || this.#state.kind !== 'connected', timeLimitMs)
     if (this.#state.kind !== 'connected' || this.#pendingRequests.size > 0) return
-    const chunksBefore = this.#chunksHeard
+    const chunkCountBefore = this.#chunksHeard
     this.#isClosing = true
     this.lines.client.close()
-    const isOver = () => this.#chunksHeard > chunksBefore || this.#state.kind !== 'connected'
-    await this.#until(isOver, deadline - this.clock.monotonic())
+    const isCloseFinished = () => this.#chunksHeard > chunkCountBefore || this.#state.kind !== 'connected'
+    await this.#until(isCloseFinished, deadlineMs - this.clock.monotonic())
   }
 
   /** Ends the connection for good. Later calls do nothing. */
-  end(state: SessionState & { kind: 'expired' | 'closed' }, reason: ZooKeeperError): void {
+  end(finalState: SessionState & { kind: 'expired' | 'closed' }, endError: ZooKeeperError): void {
     if (this.#end) return
-    this.#end = reason
-    this.#logDisconnect(state.kind)
+    this.#end = endError
+    this.#logDisconnect(finalState.kind)
     clearInterval(this.#ticker)
-    this.lines.drop(reason.message)
-    this.#handshake?.finish(reason)
-    this.#setState(state)
+    this.lines.drop(endError.message)
+    this.#handshake?.finish(endError)
+    this.#setState(finalState)
   }
 
-  #setState(state: SessionState): void {
-    this.#state = state
+  #setState(newState: SessionState): void {
+    this.#state = newState
     this.#wake()
-    for (const listener of this.#listeners) listener(state)
+    for (const stateListener of this.#listeners) stateListener(newState)
   }
 
   #wake(): void {
-    for (const wake of this.#changeListeners) wake()
+    for (const changeListener of this.#changeListeners) changeListener()
   }
 
-  async #until(condition: () => boolean, timeLimitMs: number): Promise<void> {
-    if (condition() || this.#end) return
+  async #until(isConditionMet: () => boolean, timeLimitMs: number): Promise<void> {
+    if (isConditionMet() || this.#end) return
     const { promise, resolve } = Promise.withResolvers<void>()
-    const wake = () => (condition() || this.#end) && resolve()
-    this.#changeListeners.add(wake)
-    const timer = setTimeout(resolve, Math.max(0, timeLimitMs))
+    const resolveIfMet = () => (isConditionMet() || this.#end) && resolve()
+    this.#changeListeners.add(resolveIfMet)
+    const waitTimer = setTimeout(resolve, Math.max(0, timeLimitMs))
     await promise
-    clearTimeout(timer)
-    this.#changeListeners.delete(wake)
+    clearTimeout(waitTimer)
+    this.#changeListeners.delete(resolveIfMet)
   }
 
   async #search(): Promise<void> {
@@ -253,16 +253,16 @@ export class SessionConnection {
     let refusal: ZookeeperRefusedError | undefined
     while (!this.#end && this.#state.kind !== 'connected') {
       const server = this.#candidates.first
-      const startedAt = performance.now()
-      const failure = await this.#try(server).catch((error: unknown) => error)
-      if (failure === undefined) {
-        logOperation({ kind: 'zk', node: server.name, purpose: 'opening a session' }, startedAt, 'ok')
+      const attemptStartMs = performance.now()
+      const connectError = await this.#try(server).catch((error: unknown) => error)
+      if (connectError === undefined) {
+        logOperation({ kind: 'zk', node: server.name, purpose: 'opening a session' }, attemptStartMs, 'ok')
         continue
       }
       // Log only new reasons, because servers that are down are retried ten times a second.
-      const isNews = this.#candidates.putLast(server, errorMessage(failure))
-      if (isNews && !this.#end) logFailedConnectionAttempt(server, 'opening a session', startedAt, failure)
-      if (failure instanceof ZookeeperRefusedError) refusal ??= failure
+      const isNews = this.#candidates.putLast(server, errorMessage(connectError))
+      if (isNews && !this.#end) logFailedConnectionAttempt(server, 'opening a session', attemptStartMs, connectError)
+      if (connectError instanceof ZookeeperRefusedError) refusal ??= connectError
       if (!this.#candidates.exhausted) continue
       // An open session goes on trying: the servers that let it in may come back.
       if (!this.#to && (refusal || this.#triesEachServerOnce))
@@ -275,7 +275,7 @@ export class SessionConnection {
   /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
   async #try(server: ZookeeperEndpoint): Promise<Error | undefined> {
     const timeLimitMs = this.#timeoutMs * handshakeFraction
-    const deadline = this.clock.monotonic() + timeLimitMs
+    const deadlineMs = this.clock.monotonic() + timeLimitMs
     const socket = await dialServer(server, timeLimitMs)
     if (this.#end) {
       socket.destroy()
@@ -287,7 +287,7 @@ export class SessionConnection {
     this.lines.attach(socket)
     const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(timeLimitMs)} ms`)
     try {
-      return await withTimeLimit(deadline - sentAt, promise, timeoutError)
+      return await withTimeLimit(deadlineMs - sentAt, promise, timeoutError)
     } catch (error) {
       this.lines.drop(errorMessage(error))
       throw error
@@ -296,10 +296,10 @@ export class SessionConnection {
     }
   }
 
-  #granted(timeoutMs: number): void {
+  #granted(grantedTimeoutMs: number): void {
     const handshake = this.#handshake
     if (!handshake) return
-    this.#timeoutMs = timeoutMs
+    this.#timeoutMs = grantedTimeoutMs
     this.#proof = renewLeaseOnHandshake(this.#proof, handshake.sentAt)
     this.#sentAt = this.clock.monotonic()
     this.#to = handshake.server
@@ -310,20 +310,20 @@ export class SessionConnection {
     handshake.finish(undefined)
   }
 
-  #gone(reason: string, refusal: ZookeeperRefusedError | undefined): void {
+  #gone(lossReason: string, refusal: ZookeeperRefusedError | undefined): void {
     for (const request of [...this.#pendingRequests]) request.fail({ code: zookeeperErrorCodes.connectionLoss })
-    this.#handshake?.finish(refusal ?? new OperationError(reason))
+    this.#handshake?.finish(refusal ?? new OperationError(lossReason))
     if (this.#end || this.#state.kind !== 'connected') return
-    this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(reason))
-    if (this.#to) this.#candidates.putLast(this.#to, reason)
+    this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(lossReason))
+    if (this.#to) this.#candidates.putLast(this.#to, lossReason)
     this.#setState({ kind: 'suspended' })
     void this.#search()
   }
 
-  #logDisconnect(result: string): void {
+  #logDisconnect(outcomeText: string): void {
     if (this.#state.kind !== 'connected') return
     const purpose = `session with ${this.#requests} requests`
-    logOperation({ kind: 'zk', node: this.#state.to, purpose }, this.#connectedAt, result)
+    logOperation({ kind: 'zk', node: this.#state.to, purpose }, this.#connectedAt, outcomeText)
   }
 
   /** Pings a quiet connection, and drops a dead one. */

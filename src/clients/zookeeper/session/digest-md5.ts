@@ -17,8 +17,8 @@ export function parseDirectives(message: Buffer): ReadonlyMap<string, string> {
   const matches = [...text.matchAll(/[\s,]*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]*))/gy)]
   return new Map(
     matches
-      .map(([, key = '', quotedValue, plainValue = '']): [string, string] => [
-        key.toLowerCase(),
+      .map(([, directiveName = '', quotedValue, plainValue = '']): [string, string] => [
+        directiveName.toLowerCase(),
         quotedValue?.replaceAll(/\\(.)/g, '$1') ?? plainValue,
       ])
       .reverse(),
@@ -26,12 +26,12 @@ export function parseDirectives(message: Buffer): ReadonlyMap<string, string> {
 }
 
 /** In this file, a string holds one byte in each character. */
-const md5 = (bytes: string, encoding: 'hex' | 'binary' = 'hex'): string =>
-  createHash('md5').update(bytes, 'latin1').digest(encoding)
+const md5 = (byteString: string, encoding: 'hex' | 'binary' = 'hex'): string =>
+  createHash('md5').update(byteString, 'latin1').digest(encoding)
 const toUtf8 = (text: string): string => Buffer.from(text).toString('latin1')
 /** Names and passwords are hashed in ISO 8859-1 if they fit (RFC 2831, 2.1.2.1). */
 const toHashed = (text: string): string => (/[\u0100-\uffff]/.test(text) ? toUtf8(text) : text)
-const quote = (bytes: string): string => `"${bytes.replaceAll(/["\\]/g, '\\$&')}"`
+const quote = (byteString: string): string => `"${byteString.replaceAll(/["\\]/g, '\\$&')}"`
 
 /**
  * Returns the response to a challenge, and the `rspauth` with which the server proves that it knows the password too.
@@ -45,10 +45,10 @@ export function answerDigestChallenge(
   const directives = parseDirectives(challenge)
   const [nonce, realm = ''] = [directives.get('nonce'), directives.get('realm')]
   if (!nonce || directives.get('algorithm') !== 'md5-sess') return undefined
-  const secret = md5(`${toHashed(user)}:${realm}:${toHashed(password.reveal())}`, 'binary')
-  const sign = (method: string) =>
-    md5(`${md5(`${secret}:${nonce}:${cnonce}`)}:${nonce}:00000001:${cnonce}:auth:${md5(`${method}:${uri}`)}`)
-  const fields = [
+  const credentialsHash = md5(`${toHashed(user)}:${realm}:${toHashed(password.reveal())}`, 'binary')
+  const computeDigest = (method: string) =>
+    md5(`${md5(`${credentialsHash}:${nonce}:${cnonce}`)}:${nonce}:00000001:${cnonce}:auth:${md5(`${method}:${uri}`)}`)
+  const responseFields = [
     'charset=utf-8',
     `username=${quote(toUtf8(user))}`,
     `realm=${quote(realm)}`,
@@ -56,8 +56,8 @@ export function answerDigestChallenge(
     'nc=00000001',
     `cnonce=${quote(cnonce)}`,
     `digest-uri=${quote(uri)}`,
-    `response=${sign('AUTHENTICATE')}`,
+    `response=${computeDigest('AUTHENTICATE')}`,
     'qop=auth',
   ]
-  return { response: Buffer.from(fields.join(','), 'latin1'), rspauth: sign('') }
+  return { response: Buffer.from(responseFields.join(','), 'latin1'), rspauth: computeDigest('') }
 }

@@ -78,13 +78,13 @@ export const zookeeperErrorCodes = {
 
 type ErrorFactory = (message: string) => ZooKeeperError
 const as =
-  (Class: typeof ZooKeeperError): ErrorFactory =>
+  (ErrorClass: typeof ZooKeeperError): ErrorFactory =>
   message =>
-    new Class(message)
+    new ErrorClass(message)
 const suggesting =
-  (suggestion: Suggestion, Class: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
+  (suggestion: Suggestion, ErrorClass: typeof ZookeeperAnswerError = ZookeeperAnswerError): ErrorFactory =>
   message =>
-    new Class(message, suggestion)
+    new ErrorClass(message, suggestion)
 
 const readLog = suggesting('read what the server has logged for this request')
 const tryAgain = suggesting(suggest`try again; if it persists, see how busy the servers are:  dcosctl check --all`)
@@ -177,17 +177,17 @@ const answers = new Map<number, readonly [words: string, create: ErrorFactory]>(
   [-127, ['that it is overloaded, and did not run the request (ThrottledOp)', tryAgain]],
 ])
 
-/** Converts an error code to an error. `operation` names the request, for example `create /a`. */
-export function toZookeeperError(error: number, operation: string, lossReason: string): ZooKeeperError {
+/** Converts an error code to an error. `requestLabel` names the request, for example `create /a`. */
+export function toZookeeperError(error: number, requestLabel: string, lossReason: string): ZooKeeperError {
   if (error === zookeeperErrorCodes.connectionLoss)
-    return new ZookeeperConnectionLostError(`${operation}: the connection was lost (${lossReason})`, true)
-  const [errorText, create] = answers.get(error) ?? [`error ${error}, which is newer than this dcosctl`, readLog]
-  if (error === zookeeperErrorCodes.noAuth && operation.startsWith('setAcl '))
+    return new ZookeeperConnectionLostError(`${requestLabel}: the connection was lost (${lossReason})`, true)
+  const [errorText, createError] = answers.get(error) ?? [`error ${error}, which is newer than this dcosctl`, readLog]
+  if (error === zookeeperErrorCodes.noAuth && requestLabel.startsWith('setAcl '))
     return new NoAuthError(
-      `${operation}: ZooKeeper answered ${errorText}; only the admin right lets a user change an ACL`,
+      `${requestLabel}: ZooKeeper answered ${errorText}; only the admin right lets a user change an ACL`,
       adminSuggestion,
     )
-  return create(`${operation}: ZooKeeper answered ${errorText}`)
+  return createError(`${requestLabel}: ZooKeeper answered ${errorText}`)
 }
 
 /** A TLS alert does not say what the server dislikes. The connection adds what it knows of its own certificate. */
@@ -196,15 +196,15 @@ export const clientCertificateFaults = new WeakMap<Error, { readonly what: strin
 /** Returns the refusal that an error of a connection stands for, or undefined if the connection just failed. */
 export function findRefusal(error: unknown): ZookeeperRefusedError | undefined {
   if (error instanceof ZookeeperRefusedError) return error
-  const code = error instanceof Error && 'code' in error ? String(error.code) : ''
-  const alert = /^ERR_SSL_.*ALERT_(\w+)$/.exec(code)?.[1]?.toLowerCase().replaceAll('_', ' ')
-  if (alert === undefined || alert === 'internal error') return undefined
-  const fault = error instanceof Error && /certificate|unknown ca/.test(alert) && clientCertificateFaults.get(error)
+  const errorCode = error instanceof Error && 'code' in error ? String(error.code) : ''
+  const tlsAlert = /^ERR_SSL_.*ALERT_(\w+)$/.exec(errorCode)?.[1]?.toLowerCase().replaceAll('_', ' ')
+  if (tlsAlert === undefined || tlsAlert === 'internal error') return undefined
+  const fault = error instanceof Error && /certificate|unknown ca/.test(tlsAlert) && clientCertificateFaults.get(error)
   if (fault)
-    return new ZookeeperTlsError(`the server refused the TLS connection (${alert}): ${fault.what}`, fault.remedy)
+    return new ZookeeperTlsError(`the server refused the TLS connection (${tlsAlert}): ${fault.what}`, fault.remedy)
   return new ZookeeperTlsError(
-    `the server refused the TLS connection (${alert})`,
-    alert === 'protocol version'
+    `the server refused the TLS connection (${tlsAlert})`,
+    tlsAlert === 'protocol version'
       ? suggest`let the servers offer TLS 1.2 or newer:  ssl.enabledProtocols`
       : suggest`name a client certificate that the servers trust in the cluster file:  zookeeper.tls.cert`,
   )

@@ -59,9 +59,9 @@ async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', timeout
     if (length > maxResponseBytes)
       reject(new OperationError(`${word}: the answer is longer than ${maxResponseBytes} bytes`))
   })
-  const end = () => resolve(Buffer.concat(chunks).toString('utf8'))
-  socket.on('end', end)
-  socket.on('close', end)
+  const onEnd = () => resolve(Buffer.concat(chunks).toString('utf8'))
+  socket.on('end', onEnd)
+  socket.on('close', onEnd)
   socket.on('error', reject)
   socket.write(word)
   try {
@@ -73,13 +73,13 @@ async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', timeout
 }
 
 /** Throws for the error texts of apache/zookeeper `AbstractFourLetterCommand.ZK_NOT_SERVING` and `NopCommand`. */
-function checkResponse(word: string, text: string): string {
-  if (text.includes('not currently serving requests'))
+function checkResponse(word: string, response: string): string {
+  if (response.includes('not currently serving requests'))
     throw new ZookeeperNotServingError('ZooKeeper is up but has no quorum')
-  if (text.includes('is not in the whitelist'))
+  if (response.includes('is not in the whitelist'))
     throw new FourLetterWordRefusedError(`the server does not answer ${word}: it is not in its whitelist`)
-  if (text.trim() === '') throw new OperationError(`${word}: the server closed the connection without an answer`)
-  return text
+  if (response.trim() === '') throw new OperationError(`${word}: the server closed the connection without an answer`)
+  return response
 }
 
 /** Parses lines that consist of a key, a tab and a value. */
@@ -87,7 +87,7 @@ export const parseMntr = (text: string): MntrCounters =>
   new Map(
     text
       .split('\n')
-      .flatMap(row => (row.includes('\t') ? [[row.split('\t')[0] ?? '', row.split('\t')[1]?.trim() ?? '']] : [])),
+      .flatMap(line => (line.includes('\t') ? [[line.split('\t')[0] ?? '', line.split('\t')[1]?.trim() ?? '']] : [])),
   )
 
 /**
@@ -95,19 +95,19 @@ export const parseMntr = (text: string): MntrCounters =>
  * @throws Error if the answer is not from ZooKeeper
  */
 export function parseSrvr(text: string): ZookeeperServerState {
-  const field = (name: string) => new RegExp(`^${name}:(.*)$`, 'mi').exec(text)?.[1]?.trim()
-  const missingError = (fieldName: string) =>
+  const readField = (fieldName: string) => new RegExp(`^${fieldName}:(.*)$`, 'mi').exec(text)?.[1]?.trim()
+  const buildMissingError = (fieldName: string) =>
     new OperationError(`srvr: no ${fieldName} in the answer, which begins ${JSON.stringify(text.slice(0, 80))}`)
-  const zxid = field('Zxid')
-  if (zxid === undefined || !/^(0x[0-9a-f]+|-1)$/i.test(zxid)) throw missingError('zxid')
-  const mode = modes.find(name => name === field('Mode'))
-  if (mode === undefined) throw missingError('mode')
-  const znodes = Number(field('Node count'))
+  const zxidText = readField('Zxid')
+  if (zxidText === undefined || !/^(0x[0-9a-f]+|-1)$/i.test(zxidText)) throw buildMissingError('zxid')
+  const mode = modes.find(knownMode => knownMode === readField('Mode'))
+  if (mode === undefined) throw buildMissingError('mode')
+  const znodes = Number(readField('Node count'))
   // Keep only the numbers of the version: Debian's 3.8.0 answers `3.8.0-${mvngit.commit.id}, built on …`.
   return {
     mode,
-    zxid: BigInt(zxid),
-    version: /^\d+\.\d+\.\d+/.exec(field('Zookeeper version') ?? '')?.[0],
+    zxid: BigInt(zxidText),
+    version: /^\d+\.\d+\.\d+/.exec(readField('Zookeeper version') ?? '')?.[0],
     ...(znodes >= 0 && { znodes }),
   }
 }

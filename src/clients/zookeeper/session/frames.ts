@@ -21,9 +21,9 @@ export class FrameSplitter {
     this.#length += chunk.length
     const frames: Buffer[] = []
     for (let wanted = this.#wanted(); wanted !== undefined && this.#length >= wanted; wanted = this.#wanted()) {
-      const buffer = this.#joined()
-      frames.push(buffer.subarray(0, wanted))
-      this.#chunks = [buffer.subarray(wanted)]
+      const joinedBytes = this.#joined()
+      frames.push(joinedBytes.subarray(0, wanted))
+      this.#chunks = [joinedBytes.subarray(wanted)]
       this.#length -= wanted
     }
     return frames
@@ -33,23 +33,23 @@ export class FrameSplitter {
   #wanted(): number | undefined {
     if (this.#length < 4) return undefined
     const firstChunk = this.#chunks[0]
-    const head = firstChunk !== undefined && firstChunk.length >= 4 ? firstChunk : this.#joined()
-    const length = head.readInt32BE(0)
-    if (length < 0 || length > maxFrameBytes) {
-      const start = head.subarray(0, 16).toString('latin1')
+    const leadingBytes = firstChunk !== undefined && firstChunk.length >= 4 ? firstChunk : this.#joined()
+    const payloadLength = leadingBytes.readInt32BE(0)
+    if (payloadLength < 0 || payloadLength > maxFrameBytes) {
+      const previewText = leadingBytes.subarray(0, 16).toString('latin1')
       throw new ZookeeperProtocolError(
-        `it answered ${JSON.stringify(start)}, which is not ZooKeeper's protocol (or an answer over 64 MiB)`,
+        `it answered ${JSON.stringify(previewText)}, which is not ZooKeeper's protocol (or an answer over 64 MiB)`,
       )
     }
-    return length + 4
+    return payloadLength + 4
   }
 
   #joined(): Buffer {
     const [firstChunk] = this.#chunks
     if (this.#chunks.length === 1 && firstChunk !== undefined) return firstChunk
-    const buffer = Buffer.concat(this.#chunks, this.#length)
-    this.#chunks = [buffer]
-    return buffer
+    const joinedBytes = Buffer.concat(this.#chunks, this.#length)
+    this.#chunks = [joinedBytes]
+    return joinedBytes
   }
 }
 

@@ -31,20 +31,20 @@ const reportFraction = 1 / 10
 const driftFraction = 1 / 20
 
 /** Returns the lease after a successful handshake that was sent at `sentAt`. */
-export function renewLeaseOnHandshake(proof: SessionLease | undefined, sentAt: number): SessionLease {
-  return { heardSince: Math.max(proof?.heardSince ?? sentAt, sentAt), reportedRequest: undefined, fresh: undefined }
+export function renewLeaseOnHandshake(lease: SessionLease | undefined, sentAt: number): SessionLease {
+  return { heardSince: Math.max(lease?.heardSince ?? sentAt, sentAt), reportedRequest: undefined, fresh: undefined }
 }
 
 /** Returns the lease after a response. `isCommitted` is true if the request was a change and succeeded. */
 export function renewLeaseOnResponse(
-  proof: SessionLease,
+  lease: SessionLease,
   response: Answered & { readonly isCommitted: boolean },
-  timeoutMs: number,
+  sessionTimeoutMs: number,
 ): SessionLease {
   const { sentAt, answeredAt, isCommitted } = response
-  const { heardSince, fresh } = proof
-  const isReportDue = fresh !== undefined && sentAt - fresh.answeredAt >= timeoutMs * reportFraction
-  const reportedRequest = isReportDue ? fresh : proof.reportedRequest
+  const { heardSince, fresh } = lease
+  const isReportDue = fresh !== undefined && sentAt - fresh.answeredAt >= sessionTimeoutMs * reportFraction
+  const reportedRequest = isReportDue ? fresh : lease.reportedRequest
   return {
     heardSince: isCommitted && reportedRequest ? Math.max(heardSince, reportedRequest.sentAt) : heardSince,
     reportedRequest,
@@ -53,5 +53,5 @@ export function renewLeaseOnResponse(
 }
 
 /** Returns the time after which the session may have expired, and somebody else may own its ephemeral znodes. */
-export const getLeaseExpiry = (proof: SessionLease, timeoutMs: number): number =>
-  proof.heardSince + timeoutMs * (1 - driftFraction)
+export const getLeaseExpiry = (lease: SessionLease, sessionTimeoutMs: number): number =>
+  lease.heardSince + sessionTimeoutMs * (1 - driftFraction)

@@ -46,6 +46,6 @@ export function toNodeZookeeperClientOp(change: MultiOp): Op {
 }
 
 export function toZnodeStat({ version, czxid, ephemeralOwner }: ClientStat): ZnodeStat {
-  const owner = ephemeralOwner.toString('hex')
-  return { version, czxid: czxid.readBigUInt64BE(), ephemeralOwner: /^0+$/.test(owner) ? undefined : owner }
+  const ownerHex = ephemeralOwner.toString('hex')
+  return { version, czxid: czxid.readBigUInt64BE(), ephemeralOwner: /^0+$/.test(ownerHex) ? undefined : ownerHex }
 }

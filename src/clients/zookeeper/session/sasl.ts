@@ -14,10 +14,10 @@ const saslOpCode = 102
 const uri = 'zookeeper/zk-sasl-md5'
 
 function encodeRequest(xid: number, token: Buffer): Buffer {
-  const head = Buffer.alloc(16)
-  for (const [index, value] of [12 + token.length, xid, saslOpCode, token.length].entries())
-    head.writeInt32BE(value, index * 4)
-  return Buffer.concat([head, token])
+  const header = Buffer.alloc(16)
+  for (const [index, headerField] of [12 + token.length, xid, saslOpCode, token.length].entries())
+    header.writeInt32BE(headerField, index * 4)
+  return Buffer.concat([header, token])
 }
 
 /** Returns the token of a response, or undefined for an error. The frame has a length, xid, zxid, error and token. */
@@ -62,11 +62,11 @@ const closeRequest = Buffer.from('0000000800000002fffffff5', 'hex')
 export async function isDigestMd5Offered(socket: Duplex, timeoutMs: number): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<void>()
   const splitter = new FrameSplitter()
-  const frames: Buffer[] = []
+  const receivedFrames: Buffer[] = []
   socket.on('data', (chunk: Buffer) => {
     try {
       for (const frame of splitter.push(chunk)) {
-        const request = [encodeRequest(1, Buffer.alloc(0)), closeRequest][frames.push(Buffer.from(frame)) - 1]
+        const request = [encodeRequest(1, Buffer.alloc(0)), closeRequest][receivedFrames.push(Buffer.from(frame)) - 1]
         if (request) socket.write(request)
         else resolve()
       }
@@ -74,64 +74,64 @@ export async function isDigestMd5Offered(socket: Duplex, timeoutMs: number): Pro
       resolve()
     }
   })
-  for (const event of ['end', 'close', 'error']) socket.on(event, () => resolve())
+  for (const eventName of ['end', 'close', 'error']) socket.on(eventName, () => resolve())
   socket.write(handshake)
-  const noSession = () => new OperationError('ZooKeeper opened no session')
-  await withTimeLimit(timeoutMs, promise, noSession).finally(() => socket.destroy())
-  const [sessionFrame, saslFrame] = frames
-  if (!sessionFrame) throw noSession()
+  const buildNoSessionError = () => new OperationError('ZooKeeper opened no session')
+  await withTimeLimit(timeoutMs, promise, buildNoSessionError).finally(() => socket.destroy())
+  const [sessionFrame, saslFrame] = receivedFrames
+  if (!sessionFrame) throw buildNoSessionError()
   const challenge = saslFrame && decodeToken(saslFrame)
   return challenge !== undefined && parseDirectives(challenge).get('algorithm') === 'md5-sess'
 }
 
 /** Wraps a new connection. If the login fails, the result is destroyed with an AuthFailedError. */
 export function withSaslLogin(socket: Duplex, credentials: SaslCredentials): Duplex {
-  const login = logIn(credentials)
+  const loginGenerator = logIn(credentials)
   const sendSplitter = new FrameSplitter()
   const receiveSplitter = new FrameSplitter()
   /** What the client wrote after its handshake. */
   const heldFrames: Buffer[] = []
   let hasSentHandshake = false
   let handshakeResponse: Buffer | undefined
-  let isDone = false
+  let isLoginDone = false
 
-  const wrapper = new Duplex({
+  const wrappedSocket = new Duplex({
     read() {},
-    write(chunk: Buffer, _, callback) {
-      if (isDone) return socket.write(chunk) ? callback() : void socket.once('drain', callback)
+    write(sentChunk: Buffer, _, onWritten) {
+      if (isLoginDone) return socket.write(sentChunk) ? onWritten() : void socket.once('drain', onWritten)
       // Both clients write whole frames.
-      heldFrames.push(...sendSplitter.push(chunk))
+      heldFrames.push(...sendSplitter.push(sentChunk))
       if (!hasSentHandshake) socket.write(heldFrames.shift())
       hasSentHandshake = true
-      callback()
+      onWritten()
     },
-    destroy(error, callback) {
+    destroy(error, onDestroyed) {
       socket.destroy()
-      callback(error)
+      onDestroyed(error)
     },
   })
 
   function receive(frame: Buffer): void {
-    if (isDone) return void wrapper.push(frame)
+    if (isLoginDone) return void wrappedSocket.push(frame)
     handshakeResponse ??= frame
     // The client itself reports an expired session, or an answer that is not ZooKeeper's.
-    const isGranted = isHandshakeResponse(handshakeResponse) && handshakeResponse.readInt32BE(8) > 0
-    const request = isGranted ? login.next(frame).value : undefined
-    if (request) return void socket.write(request)
-    isDone = true
-    if (isGranted) for (const heldFrame of heldFrames) socket.write(heldFrame)
-    wrapper.push(handshakeResponse)
+    const isSessionGranted = isHandshakeResponse(handshakeResponse) && handshakeResponse.readInt32BE(8) > 0
+    const loginRequest = isSessionGranted ? loginGenerator.next(frame).value : undefined
+    if (loginRequest) return void socket.write(loginRequest)
+    isLoginDone = true
+    if (isSessionGranted) for (const heldFrame of heldFrames) socket.write(heldFrame)
+    wrappedSocket.push(handshakeResponse)
   }
 
-  socket.on('data', (chunk: Buffer) => {
+  socket.on('data', (receivedChunk: Buffer) => {
     try {
-      if (isDone) wrapper.push(chunk)
-      else if (!wrapper.destroyed) for (const frame of receiveSplitter.push(chunk)) receive(frame)
+      if (isLoginDone) wrappedSocket.push(receivedChunk)
+      else if (!wrappedSocket.destroyed) for (const frame of receiveSplitter.push(receivedChunk)) receive(frame)
     } catch (error) {
-      wrapper.destroy(error instanceof Error ? error : undefined)
+      wrappedSocket.destroy(error instanceof Error ? error : undefined)
     }
   })
-  socket.on('error', error => wrapper.destroy(error))
-  for (const event of ['end', 'close']) socket.on(event, () => wrapper.push(null))
-  return wrapper
+  socket.on('error', error => wrappedSocket.destroy(error))
+  for (const eventName of ['end', 'close']) socket.on(eventName, () => wrappedSocket.push(null))
+  return wrappedSocket
 }

@@ -6,48 +6,48 @@ import { findRefusal } from './errors.ts'
 
 /**
  * Wraps a new connection. If it ends before the server has sent a byte, `reconnect` takes its place.
- * @param unanswered the error with which the result is destroyed if the second one ends so too
+ * @param buildError the error with which the result is destroyed if the second one ends so too
  */
-export function withSecondTry(firstSocket: Duplex, reconnect: () => Promise<Duplex>, unanswered: () => Error): Duplex {
+export function withSecondTry(firstSocket: Duplex, reconnect: () => Promise<Duplex>, buildError: () => Error): Duplex {
   /** Undefined between the two. */
-  let socket: Duplex | undefined
+  let currentSocket: Duplex | undefined
   /** What the client has written. Undefined once the server has answered. */
   let sentChunks: Buffer[] | undefined = []
 
   const wrapper = new Duplex({
-    read: () => void socket?.resume(),
-    write(chunk: Buffer, _, callback) {
-      sentChunks?.push(chunk)
-      if (socket?.write(chunk) === false && !sentChunks) socket.once('drain', callback)
-      else callback()
+    read: () => void currentSocket?.resume(),
+    write(sentChunk: Buffer, _, onWritten) {
+      sentChunks?.push(sentChunk)
+      if (currentSocket?.write(sentChunk) === false && !sentChunks) currentSocket.once('drain', onWritten)
+      else onWritten()
     },
-    final(callback) {
-      socket?.end()
-      callback()
+    final(onFinished) {
+      currentSocket?.end()
+      onFinished()
     },
-    destroy(error, callback) {
-      socket?.destroy()
-      callback(error)
+    destroy(error, onDestroyed) {
+      currentSocket?.destroy()
+      onDestroyed(error)
     },
   })
 
   function use(newSocket: Duplex): void {
     function end(error?: Error): void {
-      if (socket !== newSocket || wrapper.destroyed) return
+      if (currentSocket !== newSocket || wrapper.destroyed) return
       if (!sentChunks || findRefusal(error)) return void (error ? wrapper.destroy(error) : wrapper.push(null))
-      socket = undefined
+      currentSocket = undefined
       newSocket.destroy()
-      if (newSocket === firstSocket) reconnect().then(use, (failure: Error) => wrapper.destroy(failure))
-      else wrapper.destroy(unanswered())
+      if (newSocket === firstSocket) reconnect().then(use, (reconnectError: Error) => wrapper.destroy(reconnectError))
+      else wrapper.destroy(buildError())
     }
-    socket = newSocket.on('error', end)
+    currentSocket = newSocket.on('error', end)
     if (wrapper.destroyed) return void newSocket.destroy()
-    for (const event of ['end', 'close']) newSocket.on(event, () => end())
-    newSocket.on('data', (chunk: Buffer) => {
+    for (const eventName of ['end', 'close']) newSocket.on(eventName, () => end())
+    newSocket.on('data', (receivedChunk: Buffer) => {
       sentChunks = undefined
-      if (!wrapper.push(chunk)) newSocket.pause()
+      if (!wrapper.push(receivedChunk)) newSocket.pause()
     })
-    for (const chunk of sentChunks ?? []) newSocket.write(chunk)
+    for (const sentChunk of sentChunks ?? []) newSocket.write(sentChunk)
   }
 
   use(firstSocket)

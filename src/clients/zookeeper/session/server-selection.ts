@@ -29,10 +29,10 @@ export class ServerRotation {
   }
 
   /** Moves a server that failed or fell silent to the end. Returns true if the reason is new. */
-  putLast(server: ZookeeperEndpoint, reason: string): boolean {
-    const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(server.name) !== reason
-    this.#order = [...this.#order.filter(candidate => candidate !== server), server]
-    this.#failures.set(server.name, reason)
+  putLast(failedServer: ZookeeperEndpoint, failureReason: string): boolean {
+    const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(failedServer.name) !== failureReason
+    this.#order = [...this.#order.filter(listedServer => listedServer !== failedServer), failedServer]
+    this.#failures.set(failedServer.name, failureReason)
     this.#triedSinceGrant += 1
     return isNews
   }
@@ -48,16 +48,16 @@ export class ServerRotation {
 
   /** Each server's last failure, for error messages. */
   get failureSummary(): string {
-    return [...this.#failures].map(([name, reason]) => `${name}: ${reason}`).join('; ')
+    return [...this.#failures].map(([serverName, failureReason]) => `${serverName}: ${failureReason}`).join('; ')
   }
 }
 
 /** Connects to a server within the time limit. A connection that arrives too late is destroyed. */
 export async function dialServer(server: ZookeeperEndpoint, timeoutMs: number): Promise<Duplex> {
-  const timeoutError = () => new OperationError(`no connection within ${Math.round(timeoutMs)} ms`)
-  return withTimeLimit(timeoutMs, server.connect(timeoutMs), timeoutError, line => {
-    line.on('error', () => {})
-    line.destroy()
+  const buildTimeoutError = () => new OperationError(`no connection within ${Math.round(timeoutMs)} ms`)
+  return withTimeLimit(timeoutMs, server.connect(timeoutMs), buildTimeoutError, lateSocket => {
+    lateSocket.on('error', () => {})
+    lateSocket.destroy()
   })
 }
 

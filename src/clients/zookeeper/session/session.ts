@@ -50,8 +50,8 @@ export async function resumeOrOpenSession(
 
 const into =
   <T>(callback: RequestCallback<T>) =>
-  (error: { readonly code: number } | null | undefined, value: T): void =>
-    error ? callback.failed(error) : callback.done(value)
+  (error: { readonly code: number } | null | undefined, responseValue: T): void =>
+    error ? callback.failed(error) : callback.done(responseValue)
 
 const commit =
   (changes: readonly MultiOp[]): SessionRequest<void>['send'] =>
@@ -101,8 +101,8 @@ export class ZookeeperSession {
   }
 
   /** Subscribes to state changes, and returns a function that unsubscribes. */
-  listen(listener: (state: SessionState) => void): () => void {
-    return this.#connection.listen(listener)
+  listen(stateListener: (state: SessionState) => void): () => void {
+    return this.#connection.listen(stateListener)
   }
 
   /**
@@ -118,22 +118,22 @@ export class ZookeeperSession {
   }
 
   exists(path: string): Promise<ZnodeStat | undefined> {
-    return this.#read(`exists ${path}`, (client, callback) =>
+    return this.#read(`exists ${path}`, (client, requestCallback) =>
       client.exists(path, (error, stat) =>
-        error ? callback.failed(error) : callback.done(stat ? toZnodeStat(stat) : undefined),
+        error ? requestCallback.failed(error) : requestCallback.done(stat ? toZnodeStat(stat) : undefined),
       ),
     )
   }
 
   /** Returns the children's names, not their paths. @throws NoNodeError, NoAuthError */
   children(path: string): Promise<readonly string[]> {
-    return this.#read(`children ${path}`, (client, callback) => client.getChildren(path, into(callback)))
+    return this.#read(`children ${path}`, (client, requestCallback) => client.getChildren(path, into(requestCallback)))
   }
 
   /** Creates a znode that anybody may read and change. @throws NodeExistsError, NoNodeError (for the parent), NoAuthError */
-  create(path: string, data: Buffer, mode: CreateMode): Promise<string> {
-    return this.#change(`create ${path}`, (client, callback) =>
-      client.create(path, data, worldAnyoneAcl, getCreateModeFlag(mode), into(callback)),
+  create(path: string, data: Buffer, createMode: CreateMode): Promise<string> {
+    return this.#change(`create ${path}`, (client, requestCallback) =>
+      client.create(path, data, worldAnyoneAcl, getCreateModeFlag(createMode), into(requestCallback)),
     )
   }
 
@@ -141,14 +141,14 @@ export class ZookeeperSession {
    * Deletes a znode if it has the given version.
    * @throws BadVersionError, NotEmptyError, NoNodeError, NoAuthError
    */
-  delete(path: string, version: number): Promise<void> {
-    return this.#change(`delete ${path}`, (client, callback) => client.remove(path, version, into(callback)))
+  delete(path: string, expectedVersion: number): Promise<void> {
+    return this.#change(`delete ${path}`, (client, callback) => client.remove(path, expectedVersion, into(callback)))
   }
 
   /** Applies all changes atomically. @throws the error of the first change that failed */
-  multi(changes: readonly MultiOp[], timeoutMs?: number, label?: string): Promise<void> {
+  multi(changes: readonly MultiOp[], timeoutMs?: number, requestLabel?: string): Promise<void> {
     const defaultLabel = `multi (${changes.map(change => `${Object.keys(change)[0]} ${getMultiOpPath(change)}`).join(', ')})`
-    return this.#change(label ?? defaultLabel, commit(changes), timeoutMs)
+    return this.#change(requestLabel ?? defaultLabel, commit(changes), timeoutMs)
   }
 
   /**
@@ -187,14 +187,14 @@ export class ZookeeperSession {
   /** Sends a read, and retries it on the next connection within the same time limit. */
   async #read<T>(label: string, send: SessionRequest<T>['send']): Promise<T> {
     const { clock } = this.#connection
-    const deadline = clock.monotonic() + this.#patience
+    const deadlineMs = clock.monotonic() + this.#patience
     for (;;) {
       try {
-        return await this.#connection.ask({ label, commits: false, send }, deadline - clock.monotonic())
+        return await this.#connection.ask({ label, commits: false, send }, deadlineMs - clock.monotonic())
       } catch (error) {
         if (
           !(error instanceof ZookeeperConnectionLostError) ||
-          clock.monotonic() >= deadline ||
+          clock.monotonic() >= deadlineMs ||
           this.state.kind === 'closed'
         )
           throw error

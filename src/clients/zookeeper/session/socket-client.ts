@@ -33,12 +33,12 @@ export interface SocketClientOptions {
 }
 
 export interface SocketClientEvents {
-  granted(timeoutMs: number): void
+  granted(grantedTimeoutMs: number): void
   expired(): void
   authFailed(): void
   heard(): void
   /** Called after the connection was destroyed and every request on it has failed. */
-  gone(reason: string, refusal: ZookeeperRefusedError | undefined): void
+  gone(lossReason: string, refusal: ZookeeperRefusedError | undefined): void
 }
 
 // The library throws for the codes that ZooKeeper has added since 3.3. `toZookeeperError` has the words.
@@ -53,8 +53,8 @@ export class ZookeeperSocketClient {
   #reason = 'not connected yet'
   readonly #events: SocketClientEvents
 
-  constructor({ timeoutMs, resume, chroot }: SocketClientOptions, events: SocketClientEvents) {
-    this.#events = events
+  constructor({ timeoutMs, resume, chroot }: SocketClientOptions, eventHandlers: SocketClientEvents) {
+    this.#events = eventHandlers
     this.client = createClient('dialled-by-us', {
       sessionTimeout: timeoutMs,
       retries: 0,
@@ -67,10 +67,10 @@ export class ZookeeperSocketClient {
     connectionManager.connect = () => {}
     if (chroot) connectionManager.chrootPath = chroot
     if (resume) connectionManager.zxid = Buffer.from(resume.lastZxid, 'hex')
-    this.client.on('state', state => {
-      if (state.code === State.SYNC_CONNECTED.code) events.granted(this.client.getSessionTimeout())
-      if (state.code === State.EXPIRED.code) events.expired()
-      if (state.code === State.AUTH_FAILED.code) events.authFailed()
+    this.client.on('state', clientState => {
+      if (clientState.code === State.SYNC_CONNECTED.code) eventHandlers.granted(this.client.getSessionTimeout())
+      if (clientState.code === State.EXPIRED.code) eventHandlers.expired()
+      if (clientState.code === State.AUTH_FAILED.code) eventHandlers.authFailed()
     })
   }
 
@@ -92,47 +92,47 @@ export class ZookeeperSocketClient {
    * sets a time limit.
    */
   attach(socket: Duplex): void {
-    const manager = this.client.connectionManager
-    const frames = new FrameSplitter()
+    const connectionManager = this.client.connectionManager
+    const frameSplitter = new FrameSplitter()
     let hasHandshake = false
-    const isCurrent = () => this.#connection === socket
+    const isCurrentSocket = () => this.#connection === socket
 
     this.#connection = socket
-    manager.pendingBuffer = null
-    manager.socket = {
-      write: bytes => socket.write(bytes),
+    connectionManager.pendingBuffer = null
+    connectionManager.socket = {
+      write: requestBytes => socket.write(requestBytes),
       destroy: () => this.drop('an answer did not match its request'),
       setTimeout: () => {},
     }
     socket.on('data', (chunk: Buffer) => {
-      if (!isCurrent()) return
+      if (!isCurrentSocket()) return
       this.#events.heard()
       try {
-        for (const frame of frames.push(chunk)) {
+        for (const frame of frameSplitter.push(chunk)) {
           if (!hasHandshake && !isHandshakeResponse(frame))
             throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
           hasHandshake = true
-          manager.onSocketData(frame)
-          if (!isCurrent()) return
+          connectionManager.onSocketData(frame)
+          if (!isCurrentSocket()) return
         }
       } catch (error) {
-        if (isCurrent()) this.drop(`an answer could not be read: ${errorMessage(error)}`)
+        if (isCurrentSocket()) this.drop(`an answer could not be read: ${errorMessage(error)}`)
       }
     })
-    socket.on('drain', () => isCurrent() && manager.onSocketDrain())
-    socket.on('error', error => isCurrent() && this.drop(errorMessage(error), findRefusal(error)))
-    socket.on('end', () => isCurrent() && this.drop('closed by the server'))
-    socket.on('close', () => isCurrent() && this.drop('closed'))
-    manager.setState(connecting)
-    manager.onSocketConnected()
+    socket.on('drain', () => isCurrentSocket() && connectionManager.onSocketDrain())
+    socket.on('error', error => isCurrentSocket() && this.drop(errorMessage(error), findRefusal(error)))
+    socket.on('end', () => isCurrentSocket() && this.drop('closed by the server'))
+    socket.on('close', () => isCurrentSocket() && this.drop('closed'))
+    connectionManager.setState(connecting)
+    connectionManager.onSocketConnected()
   }
 
   /** Destroys the connection and fails its requests. None of them is sent again. */
-  drop(reason: string, refusal?: ZookeeperRefusedError): void {
+  drop(dropReason: string, refusal?: ZookeeperRefusedError): void {
     const socket = this.#connection
     if (!socket) return
     this.#connection = undefined
-    this.#reason = reason
+    this.#reason = dropReason
     socket.destroy()
     const manager = this.client.connectionManager
     const unsent = []
@@ -140,6 +140,6 @@ export class ZookeeperSocketClient {
     manager.onSocketClosed(false)
     for (const { callback } of unsent)
       callback(Object.assign(new Error('never sent'), { code: zookeeperErrorCodes.connectionLoss }))
-    this.#events.gone(reason, refusal)
+    this.#events.gone(dropReason, refusal)
   }
 }

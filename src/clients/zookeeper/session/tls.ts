@@ -29,7 +29,7 @@ export async function startTls(plainSocket: Duplex, { context, hostNames, timeou
   const { checkServerIdentity, connect } = await import('node:tls')
   if (!plainSocket.readable) throw new TlsHangUpError('the server closed the connection before the TLS handshake')
   const servername = hostNames.find(name => !isIP(name))
-  const socket = connect({
+  const tlsSocket = connect({
     socket: plainSocket,
     secureContext: context,
     // Set explicitly, so that NODE_TLS_REJECT_UNAUTHORIZED can't turn it off.
@@ -40,24 +40,24 @@ export async function startTls(plainSocket: Duplex, { context, hostNames, timeou
         ? undefined
         : wrongNameError(certificate, hostNames),
   })
-  const clientCert = socket.getX509Certificate()
-  if (clientCert) socket.on('error', error => clientCertificateFaults.set(error, findLikelyFault(clientCert)))
+  const clientCert = tlsSocket.getX509Certificate()
+  if (clientCert) tlsSocket.on('error', error => clientCertificateFaults.set(error, findLikelyFault(clientCert)))
   const { promise, resolve, reject } = Promise.withResolvers<void>()
-  socket.once('secureConnect', resolve).on('error', reject)
-  socket.once('close', () => {
+  tlsSocket.once('secureConnect', resolve).on('error', reject)
+  tlsSocket.once('close', () => {
     plainSocket.destroy()
     reject(new TlsHangUpError('closed'))
   })
   const timeoutError = new OperationError(`no answer within ${Math.round(timeoutMs)} ms`)
   try {
     await withTimeLimit(timeoutMs, promise, () => timeoutError)
-    return socket
+    return tlsSocket
   } catch (error) {
-    socket.destroy()
+    tlsSocket.destroy()
     // A server that is starting or stopping hangs up too, so this is no refusal.
     throw (
       findRefusal(error) ??
-      (socket.authorizationError
+      (tlsSocket.authorizationError
         ? untrustedError(error)
         : new (error === timeoutError ? OperationError : TlsHangUpError)(
             `the TLS handshake did not finish, as on a port without TLS: ${errorMessage(error)}`,

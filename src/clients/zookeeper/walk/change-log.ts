@@ -24,8 +24,8 @@ export class ZnodeChangeLog {
   #changes = new Map<ByteString, ZnodeChanges>()
   readonly #isCopied: (path: ByteString) => boolean
 
-  constructor(isCopied: (path: ByteString) => boolean) {
-    this.#isCopied = isCopied
+  constructor(isPathCopied: (path: ByteString) => boolean) {
+    this.#isCopied = isPathCopied
   }
 
   get changes(): ChangesByPath {
@@ -34,32 +34,32 @@ export class ZnodeChangeLog {
 
   /** Returns the changes so far, and begins a new log. */
   take(): ChangesByPath {
-    const changes = this.#changes
+    const changesByPath = this.#changes
     this.#changes = new Map()
-    return changes
+    return changesByPath
   }
 
-  record(type: number, path: ByteString): void {
-    const isCreateOrDelete = type === eventTypes.created || type === eventTypes.deleted
+  record(eventType: number, path: ByteString): void {
+    const isCreateOrDelete = eventType === eventTypes.created || eventType === eventTypes.deleted
     if (isAtOrBelow(path, dcosctlZnodePath)) {
       if (isCreateOrDelete && path === dcosctlZnodePath) this.#entryOf('/', false).childChanges++
       return
     }
-    const entry = this.#entryOf(path, type === eventTypes.created)
-    if (type === eventTypes.dataChanged) entry.dataChanges++
+    const pathChanges = this.#entryOf(path, eventType === eventTypes.created)
+    if (eventType === eventTypes.dataChanged) pathChanges.dataChanges++
     if (!isCreateOrDelete) return
     if (path !== '/') this.#entryOf(getParentZnodePath(path), false).childChanges++
-    entry.isGone = type === eventTypes.deleted
-    entry.wasDeleted ||= entry.isGone
+    pathChanges.isGone = eventType === eventTypes.deleted
+    pathChanges.wasDeleted ||= pathChanges.isGone
     // Forget a znode that came and went unseen, or a busy queue would fill the memory.
-    if (entry.isGone && entry.isNew && !this.#isCopied(path)) this.#changes.delete(path)
+    if (pathChanges.isGone && pathChanges.isNew && !this.#isCopied(path)) this.#changes.delete(path)
   }
 
   #entryOf(path: ByteString, isNew: boolean): ZnodeChanges {
     const knownChanges = this.#changes.get(path)
     if (knownChanges) return knownChanges
-    const entry = { dataChanges: 0, childChanges: 0, isNew, wasDeleted: false, isGone: false }
-    this.#changes.set(path, entry)
-    return entry
+    const newChanges = { dataChanges: 0, childChanges: 0, isNew, wasDeleted: false, isGone: false }
+    this.#changes.set(path, newChanges)
+    return newChanges
   }
 }

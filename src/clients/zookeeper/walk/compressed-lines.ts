@@ -47,13 +47,13 @@ export class CompressedLineBuffer {
   }
 
   /** Streams the wanted lines, once. */
-  async *bytes(isWanted: (index: number) => boolean): AsyncGenerator<Uint8Array> {
+  async *bytes(isWanted: (lineIndex: number) => boolean): AsyncGenerator<Uint8Array> {
     try {
       this.#flush()
       let index = 0
-      for (let piece = this.#pieces.shift(); piece; piece = this.#pieces.shift()) {
-        const storedBytes = Buffer.isBuffer(piece) ? piece : this.#file.read(piece)
-        const text = await decompress(storedBytes, { chunkSize: 2 * pieceBytes })
+      for (let storedPiece = this.#pieces.shift(); storedPiece; storedPiece = this.#pieces.shift()) {
+        const compressedBytes = Buffer.isBuffer(storedPiece) ? storedPiece : this.#file.read(storedPiece)
+        const text = await decompress(compressedBytes, { chunkSize: 2 * pieceBytes })
         let keptBytes = 0
         for (let start = 0; start < text.length; ) {
           const end = text.indexOf(newline, start) + 1

@@ -24,13 +24,13 @@ export interface CopyResult {
   readonly unchecked: number
 }
 
-/** `orphans` were removed from the copy, so they are unproven too. `lastZxid` is the zxid of the last answer. */
+/** `orphanPaths` were removed from the copy, so they are unproven too. `lastZxid` is the zxid of the last answer. */
 export function toCopyConsistency(
   { firstZxid, zxid, unproven }: CopyResult,
-  orphans: readonly ByteString[],
+  orphanPaths: readonly ByteString[],
   lastZxid: bigint,
 ): CopyConsistency {
-  const changedPaths = [...new Set([...unproven, ...orphans])]
+  const changedPaths = [...new Set([...unproven, ...orphanPaths])]
   if (changedPaths.length === 0) return { claim: 'exact', zxid }
   if (changedPaths.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changed: changedPaths }
   return { claim: 'fuzzy', first: firstZxid, last: lastZxid, changed: changedPaths.length }
@@ -43,16 +43,16 @@ export class ConsistencyTracker {
   readonly #changedPaths = new Set<ByteString>()
   #more = 0
 
-  heard(zxid: bigint): void {
-    if (zxid <= this.last) return
-    if (this.first < 0n) this.first = zxid
-    this.last = zxid
+  heard(responseZxid: bigint): void {
+    if (responseZxid <= this.last) return
+    if (this.first < 0n) this.first = responseZxid
+    this.last = responseZxid
   }
 
   /** Records that this znode may have been different at `first`. */
-  changed(path: ByteString): void {
-    if (this.#changedPaths.size < maxListedChangedZnodes) this.#changedPaths.add(path)
-    else if (!this.#changedPaths.has(path)) this.#more++
+  changed(changedPath: ByteString): void {
+    if (this.#changedPaths.size < maxListedChangedZnodes) this.#changedPaths.add(changedPath)
+    else if (!this.#changedPaths.has(changedPath)) this.#more++
   }
 
   /**

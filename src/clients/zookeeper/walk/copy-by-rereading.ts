@@ -15,11 +15,11 @@ export async function copyByRereading(client: BatchClient, copy: ZnodeCopy, sign
   let zxid = last
   for (let pass = 1; ; pass++) {
     signal.throwIfAborted()
-    const scan = await findChangedZnodes(client, copy)
-    const unproven = [...scan.changed, ...scan.gone]
+    const recheck = await findChangedZnodes(client, copy)
+    const unproven = [...recheck.changed, ...recheck.gone]
     if (unproven.length === 0 || pass === maxRecheckPasses) return { firstZxid: first, zxid, unproven, unchecked: 0 }
-    for (const path of scan.gone) copy.remove(path)
-    await copy.read(client, scan.changed)
+    for (const gonePath of recheck.gone) copy.remove(gonePath)
+    await copy.read(client, recheck.changed)
     zxid = client.zxid
   }
 }

@@ -74,11 +74,11 @@ export class WatchedCopier {
   /** Znodes that must be read again, though the log may not have them. */
   #stale = new Set<ByteString>()
 
-  constructor(client: BatchClient, copy: ZnodeCopy, signal: AbortSignal, limits: CutLimits) {
+  constructor(client: BatchClient, copy: ZnodeCopy, signal: AbortSignal, cutLimits: CutLimits) {
     this.#client = client
     this.#copy = copy
     this.#signal = signal
-    this.#limits = limits
+    this.#limits = cutLimits
     this.#log = new ZnodeChangeLog(path => copy.has(path))
   }
 
@@ -87,7 +87,7 @@ export class WatchedCopier {
    * @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError
    */
   async run(firstZxid: bigint): Promise<CopyResult> {
-    this.#client.onWatchEvent = (type, path) => this.#log.record(type, path)
+    this.#client.onWatchEvent = (eventType, path) => this.#log.record(eventType, path)
     try {
       await this.#copy.read(this.#client, ['/'], { hasMultiRead: true })
       for (let auditCount = 1; ; auditCount++) {
@@ -107,8 +107,8 @@ export class WatchedCopier {
 
   async #findCut(): Promise<Cut> {
     const { minRounds, maxRounds, timeoutMs } = this.#limits
-    const deadline = performance.now() + timeoutMs
-    for (let round = 1; ; round++) {
+    const cutDeadlineMs = performance.now() + timeoutMs
+    for (let cutRound = 1; ; cutRound++) {
       await this.#catchUp()
       const cut = await this.#tryCut()
       this.#stale = new Set(cut.missedPaths)
@@ -117,20 +117,20 @@ export class WatchedCopier {
         this.#missedPaths.add(path)
         this.#warm(path, this.#limits.maxZnodesAtOnce)
       }
-      const isLate = round >= maxRounds || (round >= minRounds && performance.now() > deadline)
-      if (cut.missedPaths.size === 0 || isLate) return cut
+      const isLastRound = cutRound >= maxRounds || (cutRound >= minRounds && performance.now() > cutDeadlineMs)
+      if (cut.missedPaths.size === 0 || isLastRound) return cut
     }
   }
 
   /** Reads what has changed, and then what changed meanwhile, as long as that gets less. */
   async #catchUp(): Promise<void> {
-    for (let pass = 1; ; pass++) {
+    for (let catchUpPass = 1; ; catchUpPass++) {
       this.#signal.throwIfAborted()
       const changes = this.#log.take()
       const unread = this.#applyDeletions(changes)
       await this.#copy.read(this.#client, [...unread], { isShallow: true, onZnode: ({ path }) => unread.delete(path) })
       for (const path of unread) this.#copy.remove(path)
-      if (pass === maxCatchUpPasses || this.#log.changes.size * 2 >= changes.size) return
+      if (catchUpPass === maxCatchUpPasses || this.#log.changes.size * 2 >= changes.size) return
     }
   }
 
@@ -151,24 +151,24 @@ export class WatchedCopier {
     return unreadPaths
   }
 
-  #warm(path: ByteString, amount: number): void {
-    this.#heat.set(path, (this.#heat.get(path) ?? 0) + amount)
+  #warm(path: ByteString, addedHeat: number): void {
+    this.#heat.set(path, (this.#heat.get(path) ?? 0) + addedHeat)
   }
 
   /** Reads the busy znodes in one request, whose answer is the cut. Then reads what else had changed before it. */
   async #tryCut(): Promise<Cut> {
-    const paths = [dcosctlZnodePath, ...this.#chooseBusyZnodes()]
+    const cutPaths = [dcosctlZnodePath, ...this.#chooseBusyZnodes()]
     // The log is taken at the very answer: the events behind it in the same packet are later than the cut.
-    const reading = readZnodesAtOnce(this.#client, paths, () => this.#log.take())
+    const pendingRead = readZnodesAtOnce(this.#client, cutPaths, () => this.#log.take())
     // multiRead gives no ACLs. These requests leave in the same packet, so a write rarely comes between.
-    const aclsOfElusive = paths.map(path =>
+    const pendingAcls = cutPaths.map(path =>
       this.#missedPaths.has(path) ? readAclIfVisible(this.#client, path) : undefined,
     )
-    const [{ zxid, znodes, atAnswer }, [, ...acls]] = await Promise.all([reading, Promise.all(aclsOfElusive)])
+    const [{ zxid, znodes, atAnswer }, [, ...freshAcls]] = await Promise.all([pendingRead, Promise.all(pendingAcls)])
     const missedPaths = this.#applyDeletions(atAnswer)
     const [dcosctlZnode, ...busyZnodes] = znodes
     for (const [index, znode] of busyZnodes.entries()) {
-      if (znode.error === 0 && this.#putWithKnownAcl(znode, acls[index])) missedPaths.delete(znode.path)
+      if (znode.error === 0 && this.#putWithKnownAcl(znode, freshAcls[index])) missedPaths.delete(znode.path)
       else if (this.#copy.has(znode.path)) missedPaths.add(znode.path)
     }
     await this.#copy.read(this.#client, [...missedPaths], {
@@ -182,10 +182,10 @@ export class WatchedCopier {
     return { zxid, missedPaths, hasDcosctlZnode: dcosctlZnode?.error !== zookeeperErrorCodes.noNode }
   }
 
-  /** Returns false if neither the copy nor `justRead` has the ACL that belongs to this stat. */
-  #putWithKnownAcl({ path, data, stat }: ReadZnode, justRead: VersionedAcl | undefined): boolean {
+  /** Returns false if neither the copy nor `freshAcl` has the ACL that belongs to this stat. */
+  #putWithKnownAcl({ path, data, stat }: ReadZnode, freshAcl: VersionedAcl | undefined): boolean {
     const copiedZnode = this.#copy.get(path)
-    const acl = [copiedZnode, justRead].find(candidate => hasSameAcl(candidate, stat))?.acl
+    const acl = [copiedZnode, freshAcl].find(knownAcl => hasSameAcl(knownAcl, stat))?.acl
     if (!acl) return false
     if (!copiedZnode || !isStatAsExpected(copiedZnode, stat)) this.#copy.put({ path, data, acl, stat })
     return true
@@ -197,14 +197,14 @@ export class WatchedCopier {
     for (const path of hottestPaths.splice(this.#limits.maxZnodesAtOnce)) this.#heat.delete(path)
     const chosenPaths: ByteString[] = []
     let requestRoom = maxRequestBytes
-    let responseRoom = maxResponseBytes
+    let responseBytesLeft = maxResponseBytes
     for (const path of new Set([...hottestPaths, ...this.#log.changes.keys()])) {
-      if (chosenPaths.length === this.#limits.maxZnodesAtOnce || responseRoom <= 0) break
+      if (chosenPaths.length === this.#limits.maxZnodesAtOnce || responseBytesLeft <= 0) break
       const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
       if (!(this.#copy.has(path) || this.#missedPaths.has(path)) || requestBytes > requestRoom) continue
       chosenPaths.push(path)
       requestRoom -= requestBytes
-      responseRoom -= this.#copy.getDataBytes(path)
+      responseBytesLeft -= this.#copy.getDataBytes(path)
     }
     return chosenPaths
   }
@@ -217,8 +217,8 @@ export class WatchedCopier {
     })
     const parentsOfMissed = new Set([...missedPaths].map(getParentZnodePath))
     const miscounted = this.#copy.findWrongChildCounts(Number(hasDcosctlZnode))
-    const suspects = new Set([...changed, ...gone, ...miscounted.filter(path => !parentsOfMissed.has(path))])
-    return { suspects: [...suspects].filter(path => !missedPaths.has(path)), unchecked }
+    const suspectPaths = new Set([...changed, ...gone, ...miscounted.filter(path => !parentsOfMissed.has(path))])
+    return { suspects: [...suspectPaths].filter(path => !missedPaths.has(path)), unchecked }
   }
 }
 
@@ -229,9 +229,9 @@ const hasSameAcl = (knownAcl: VersionedAcl | undefined, stat: Buffer): boolean =
 
 /** Returns undefined for any error and for a masked ACL. The znode is then read again, which reports them. */
 async function readAclIfVisible(client: BatchClient, path: ByteString): Promise<VersionedAcl | undefined> {
-  const body = await client.call(opCodes.getAcl, 'getAcl', writer => writer.string(path)).catch(() => undefined)
-  if (!body) return undefined
-  const acl = readAcl(body)
-  const stat = body.bytes.subarray(body.pos, body.end)
+  const bodyReader = await client.call(opCodes.getAcl, 'getAcl', writer => writer.string(path)).catch(() => undefined)
+  if (!bodyReader) return undefined
+  const acl = readAcl(bodyReader)
+  const stat = bodyReader.bytes.subarray(bodyReader.pos, bodyReader.end)
   return hasMaskedAclPasswordDigest(acl) ? undefined : { acl, czxid: readCzxid(stat), aversion: readAclVersion(stat) }
 }

@@ -43,14 +43,14 @@ export async function dumpAllZnodesThroughApi(
   { mayWatch = true, limits = defaultCutLimits }: ZnodeDumpOptions = {},
 ): Promise<ZnodeApiDump> {
   const dump = await withClient(async client => {
-    const watchedSince = mayWatch ? await addRecursiveWatch(client) : undefined
+    const watchStartZxid = mayWatch ? await addRecursiveWatch(client) : undefined
     // An old server hangs up on a request that it does not know.
-    if (mayWatch && watchedSince === undefined) return undefined
+    if (mayWatch && watchStartZxid === undefined) return undefined
     const copy = new ZnodeCopy()
     try {
-      const result = await (watchedSince === undefined
+      const result = await (watchStartZxid === undefined
         ? copyByRereading(client, copy, signal)
-        : new WatchedCopier(client, copy, signal, limits).run(watchedSince))
+        : new WatchedCopier(client, copy, signal, limits).run(watchStartZxid))
       if (!copy.has('/'))
         throw new OperationError(
           `${znodeKeyToPath(client.chroot)} does not exist on ${client.to}: check the end of the connection string`,
@@ -69,11 +69,11 @@ export async function dumpAllZnodesThroughApi(
 
 type DumpFacts = Omit<ZnodeApiDump, 'bytes'>
 
-const toDump = (facts: DumpFacts, chroot: ByteString, lines: AsyncIterable<Uint8Array>): ZnodeApiDump => ({
+const toDump = (facts: DumpFacts, chroot: ByteString, lineChunks: AsyncIterable<Uint8Array>): ZnodeApiDump => ({
   ...facts,
   async *bytes() {
     yield Buffer.from(`${formatHeaderLine(facts, chroot)}\n`)
-    yield* lines
+    yield* lineChunks
   },
 })
 

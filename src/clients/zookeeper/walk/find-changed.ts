@@ -24,13 +24,13 @@ export interface ZnodeRecheckResult {
 export function isStatAsExpected(copiedZnode: CopiedZnode, stat: Buffer, changes?: Readonly<ZnodeChanges>): boolean {
   const now = apiResponseToZnode({ data: null, acl: [], stat })
   const { dataChanges = 0, childChanges = 0 } = changes ?? {}
-  const createdCount = now.cversion - copiedZnode.cversion
-  const deletedCount = createdCount - (now.children - copiedZnode.children)
+  const createdChildCount = now.cversion - copiedZnode.cversion
+  const deletedChildCount = createdChildCount - (now.children - copiedZnode.children)
   return (
     now.czxid === copiedZnode.czxid &&
     now.aversion === copiedZnode.aversion &&
     ((now.version - copiedZnode.version) | 0) === dataChanges &&
-    ((createdCount + deletedCount) | 0) === childChanges &&
+    ((createdChildCount + deletedChildCount) | 0) === childChanges &&
     (dataChanges > 0 || now.mzxid === copiedZnode.mzxid) &&
     (childChanges > 0 || now.pzxid === copiedZnode.pzxid)
   )
@@ -63,39 +63,39 @@ export async function findChangedZnodes(
   let unchecked = 0
   let lastZxid = 0n
   let pendingCount = 0
-  const paths = copy.paths()
-  const queue = new ZnodeReadQueue(client)
-  let hasMore = true
+  const pathIterator = copy.paths()
+  const readQueue = new ZnodeReadQueue(client)
+  let hasMorePaths = true
   const { promise, resolve, reject } = Promise.withResolvers<void>()
-  const compare = ({ path, error, stat }: Omit<ReadZnode, 'data'>, zxid: bigint) => {
+  const compareWithCopy = ({ path, error, stat }: Omit<ReadZnode, 'data'>, responseZxid: bigint) => {
     pendingCount--
-    if (zxid > lastZxid) lastZxid = zxid
-    const changes = knownChanges.get(path)
+    if (responseZxid > lastZxid) lastZxid = responseZxid
+    const expectedChanges = knownChanges.get(path)
     if (error !== 0 && error !== zookeeperErrorCodes.noNode && error !== zookeeperErrorCodes.noAuth)
       return reject(toZookeeperError(error, `exists ${path} on ${client.to}`, client.why ?? ''))
     const copiedZnode = copy.get(path)
-    if (changes?.wasDeleted) unchecked++
+    if (expectedChanges?.wasDeleted) unchecked++
     else if (error === zookeeperErrorCodes.noNode) gone.push(path)
-    else if (error !== 0 || !copiedZnode || !isStatAsExpected(copiedZnode, stat, changes)) changed.push(path)
+    else if (error !== 0 || !copiedZnode || !isStatAsExpected(copiedZnode, stat, expectedChanges)) changed.push(path)
   }
   const checkZnode = (path: ByteString) => {
     pendingCount++
-    const dataBytes = copy.getDataBytes(path)
-    if (hasMultiRead && dataBytes <= maxRereadBytes) return queue.add(path, dataBytes, compare)
+    const dataSize = copy.getDataBytes(path)
+    if (hasMultiRead && dataSize <= maxRereadBytes) return readQueue.add(path, dataSize, compareWithCopy)
     client.askPath(opCodes.exists, path, (error, body, zxid) =>
-      compare({ path, error, stat: body.bytes.subarray(body.pos, body.pos + statBytes) }, zxid),
+      compareWithCopy({ path, error, stat: body.bytes.subarray(body.pos, body.pos + statBytes) }, zxid),
     )
   }
-  const goOn = () => {
-    while (hasMore && client.room > 0 && pendingCount < maxPendingZnodes) {
-      const nextPath = paths.next()
-      if (nextPath.done) hasMore = false
+  const sendMoreRequests = () => {
+    while (hasMorePaths && client.room > 0 && pendingCount < maxPendingZnodes) {
+      const nextPath = pathIterator.next()
+      if (nextPath.done) hasMorePaths = false
       else checkZnode(nextPath.value)
     }
-    if (!hasMore) queue.flush()
+    if (!hasMorePaths) readQueue.flush()
     client.send()
-    if (!hasMore && client.outstanding === 0) resolve()
+    if (!hasMorePaths && client.outstanding === 0) resolve()
   }
-  await client.pumpRequests(goOn, promise)
+  await client.pumpRequests(sendMoreRequests, promise)
   return { changed, gone, unchecked, lastZxid }
 }

@@ -18,10 +18,10 @@ export class PathStack {
   readonly #entries: (ByteString | ChildList)[]
   readonly #isWanted: ((path: ByteString) => boolean) | undefined
 
-  /** `isWanted` filters children, but not the paths that are given or pushed. */
-  constructor(paths: readonly ByteString[], isWanted: ((path: ByteString) => boolean) | undefined) {
-    this.#entries = [...paths]
-    this.#isWanted = isWanted
+  /** `isChildWanted` filters children, but not the paths that are given or pushed. */
+  constructor(initialPaths: readonly ByteString[], isChildWanted: ((path: ByteString) => boolean) | undefined) {
+    this.#entries = [...initialPaths]
+    this.#isWanted = isChildWanted
   }
 
   get isEmpty(): boolean {
@@ -37,10 +37,10 @@ export class PathStack {
     const count = reader.int()
     if (count <= 0) return
     if (count > reader.left) throw new ZookeeperProtocolError(`${count} children of ${parent} in ${reader.left} bytes`)
-    const start = reader.pos
+    const namesOffset = reader.pos
     const offsets = new Uint32Array(count + 1)
-    for (let index = 1; index <= count; index++) offsets[index] = reader.text().end - start
-    const bytes = Buffer.from(reader.bytes.subarray(start, reader.pos))
+    for (let index = 1; index <= count; index++) offsets[index] = reader.text().end - namesOffset
+    const bytes = Buffer.from(reader.bytes.subarray(namesOffset, reader.pos))
     this.#entries.push({ prefix: parent === '/' ? '/' : `${parent}/`, bytes, offsets, remainingCount: count })
   }
 
@@ -50,9 +50,9 @@ export class PathStack {
       if (typeof top !== 'object') return top
       const index = --top.remainingCount
       if (index > 0) this.#entries.push(top)
-      const name = top.bytes.toString('latin1', (top.offsets[index] ?? 0) + lengthBytes, top.offsets[index + 1])
-      const path = `${top.prefix}${name}`
-      if (this.#isWanted?.(path) ?? true) return path
+      const childName = top.bytes.toString('latin1', (top.offsets[index] ?? 0) + lengthBytes, top.offsets[index + 1])
+      const childPath = `${top.prefix}${childName}`
+      if (this.#isWanted?.(childPath) ?? true) return childPath
     }
   }
 }

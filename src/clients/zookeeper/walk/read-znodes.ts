@@ -56,25 +56,25 @@ const raw = (text: string): ByteString => Buffer.from(text, 'utf8').toString('la
  * @throws DamagedZnodeDumpError if a line is wrong or missing, or a znode has no parent
  */
 export async function parseZnodeApiDump(
-  bytes: AsyncIterable<Uint8Array>,
+  dumpStream: AsyncIterable<Uint8Array>,
   onZnode: (znode: BackedUpZnode, stat: ZnodeApiDumpStat) => void,
 ): Promise<ZnodeApiDumpHeader> {
   let header: ZnodeApiDumpHeader | undefined
-  let number = 0
-  const paths = new Set<ByteString>()
-  for await (const text of linesOf(bytes)) {
-    number++
-    if (number === 1) {
-      header = parsed(headerSchema, text, number)
+  let lineNumber = 0
+  const seenPaths = new Set<ByteString>()
+  for await (const line of linesOf(dumpStream)) {
+    lineNumber++
+    if (lineNumber === 1) {
+      header = parsed(headerSchema, line, lineNumber)
       continue
     }
-    const { path, dataBase64, acl, stat, persisted } = parsed(znodeLineSchema, text, number)
-    const key = raw(path)
-    if (paths.has(key)) throw new DamagedZnodeDumpError(`line ${number}: ${path} for the second time`)
-    paths.add(key)
+    const { path, dataBase64, acl, stat, persisted } = parsed(znodeLineSchema, line, lineNumber)
+    const pathKey = raw(path)
+    if (seenPaths.has(pathKey)) throw new DamagedZnodeDumpError(`line ${lineNumber}: ${path} for the second time`)
+    seenPaths.add(pathKey)
     onZnode(
       {
-        path: key,
+        path: pathKey,
         data: dataBase64 === null ? null : Buffer.from(dataBase64, 'base64'),
         acl: acl.map(({ perms, scheme, id }) => ({ perms, scheme: raw(scheme), id: raw(id) })),
         lifetime: BigInt(stat.ephemeralOwner) === 0n ? 'persistent' : 'ephemeral',
@@ -84,25 +84,25 @@ export async function parseZnodeApiDump(
     )
   }
   if (!header) throw new DamagedZnodeDumpError('it has no first line')
-  if (paths.size !== header.znodes)
-    throw new DamagedZnodeDumpError(`${paths.size} znodes, the first line says ${header.znodes}: it was cut off`)
-  for (const path of paths) {
-    const parent = path.slice(0, path.lastIndexOf('/')) || '/'
-    if (!paths.has(parent)) throw new DamagedZnodeDumpError(`${path} without ${parent}`)
+  if (seenPaths.size !== header.znodes)
+    throw new DamagedZnodeDumpError(`${seenPaths.size} znodes, the first line says ${header.znodes}: it was cut off`)
+  for (const path of seenPaths) {
+    const parentPath = path.slice(0, path.lastIndexOf('/')) || '/'
+    if (!seenPaths.has(parentPath)) throw new DamagedZnodeDumpError(`${path} without ${parentPath}`)
   }
   return header
 }
 
-function parsed<T>(shape: z.ZodType<T>, text: string, number: number): T {
-  let value: unknown
+function parsed<T>(lineSchema: z.ZodType<T>, line: string, lineNumber: number): T {
+  let json: unknown
   try {
-    value = JSON.parse(text)
+    json = JSON.parse(line)
   } catch {
-    throw new DamagedZnodeDumpError(`line ${number} is not JSON`)
+    throw new DamagedZnodeDumpError(`line ${lineNumber} is not JSON`)
   }
-  const result = shape.safeParse(value)
-  if (result.success) return result.data
-  throw new DamagedZnodeDumpError(`line ${number}: ${z.prettifyError(result.error).replaceAll('\n', ' ')}`)
+  const parseResult = lineSchema.safeParse(json)
+  if (parseResult.success) return parseResult.data
+  throw new DamagedZnodeDumpError(`line ${lineNumber}: ${z.prettifyError(parseResult.error).replaceAll('\n', ' ')}`)
 }
 
 /** The size limit for one line. A server's longest response has 64 MiB, and base64 adds a third. */
@@ -112,19 +112,19 @@ const maxLineBytes = 128 * 1024 * 1024
  * Splits a byte stream into lines.
  * @throws DamagedZnodeDumpError if the last line is incomplete
  */
-async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+async function* linesOf(byteStream: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let heldChunks: Uint8Array[] = []
   let heldBytes = 0
-  for await (const piece of bytes) {
+  for await (const chunk of byteStream) {
     let lineStart = 0
-    for (let lineEnd = piece.indexOf(10); lineEnd >= 0; lineEnd = piece.indexOf(10, lineStart)) {
-      yield Buffer.concat([...heldChunks, piece.subarray(lineStart, lineEnd)]).toString('utf8')
+    for (let lineEnd = chunk.indexOf(10); lineEnd >= 0; lineEnd = chunk.indexOf(10, lineStart)) {
+      yield Buffer.concat([...heldChunks, chunk.subarray(lineStart, lineEnd)]).toString('utf8')
       heldChunks = []
       heldBytes = 0
       lineStart = lineEnd + 1
     }
-    if (lineStart < piece.length) heldChunks.push(piece.subarray(lineStart))
-    heldBytes += piece.length - lineStart
+    if (lineStart < chunk.length) heldChunks.push(chunk.subarray(lineStart))
+    heldBytes += chunk.length - lineStart
     if (heldBytes > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
   }
   if (heldChunks.length > 0) throw new DamagedZnodeDumpError('its last line has no end: it was cut off')

@@ -20,10 +20,10 @@ export class SpillFile {
   #size = 0
 
   /** Returns undefined if the temporary folder is full or read-only. The caller then keeps the bytes in memory. */
-  write(bytes: Buffer): SpilledBytes | undefined {
+  write(plaintext: Buffer): SpilledBytes | undefined {
     const nonce = randomBytes(12)
     const cipher = createCipheriv(algorithm, this.#key, nonce)
-    const ciphertext = Buffer.concat([cipher.update(bytes), cipher.final()])
+    const ciphertext = Buffer.concat([cipher.update(plaintext), cipher.final()])
     const offset = this.#size
     const length = ciphertext.length
     try {

@@ -52,52 +52,52 @@ export interface ZnodeWalkResult {
 const refillDivisor = 4
 
 /**
- * Reads every znode under `roots`, as it was at the start or later; `bounds` in the result says which.
+ * Reads every znode under `rootPaths`, as it was at the start or later; `bounds` in the result says which.
  * @throws ZookeeperConnectionLostError, ZooKeeperError
  */
 export async function walkZnodes(
   client: BatchClient,
-  roots: ByteString | readonly ByteString[],
+  rootPaths: ByteString | readonly ByteString[],
   { isWanted, isShallow = false, hasMultiRead = false, onZnode }: WalkOptions,
 ): Promise<ZnodeWalkResult> {
   if (!isShallow) await client.sync()
   const bounds = new ConsistencyTracker()
   const unreadable: ByteString[] = []
-  const pendingPaths = new PathStack(typeof roots === 'string' ? [roots] : roots, isWanted)
-  const queue = new ZnodeReadQueue(client)
+  const pendingPaths = new PathStack(typeof rootPaths === 'string' ? [rootPaths] : rootPaths, isWanted)
+  const readQueue = new ZnodeReadQueue(client)
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
-  const handleError = (operation: string, path: ByteString, error: number): void => {
+  const handleError = (operationName: string, path: ByteString, error: number): void => {
     if (error === zookeeperErrorCodes.noNode) bounds.changed(path)
     else if (error === zookeeperErrorCodes.noAuth) unreadable.push(path)
     else if (error === zookeeperErrorCodes.connectionLoss) {
       reject(
         new ZookeeperConnectionLostError(`the connection to ${client.to} was lost at ${path} (${client.why})`, true),
       )
-    } else reject(toZookeeperError(error, `${operation} ${path}`, client.why ?? ''))
+    } else reject(toZookeeperError(error, `${operationName} ${path}`, client.why ?? ''))
   }
 
   function gotData(path: ByteString, stat: Buffer): void {
     if (hasZnodeChangedAfterZxid(stat, bounds.first)) bounds.changed(path)
-    if (!isShallow && readChildCount(stat) > 0) client.askPath(opCodes.getChildren2, path, children(path))
+    if (!isShallow && readChildCount(stat) > 0) client.askPath(opCodes.getChildren2, path, buildChildrenHandler(path))
   }
 
   function readInTwoRequests(path: ByteString): void {
     let data: Buffer | null = null
     let stat: Buffer | undefined
-    client.askPath(opCodes.getData, path, (error, body, zxid) => {
-      bounds.heard(zxid)
+    client.askPath(opCodes.getData, path, (error, bodyReader, responseZxid) => {
+      bounds.heard(responseZxid)
       if (error !== 0) return handleError('get', path, error)
-      data = body.buffer()
-      stat = body.bytes.subarray(body.pos, body.pos + statBytes)
+      data = bodyReader.buffer()
+      stat = bodyReader.bytes.subarray(bodyReader.pos, bodyReader.pos + statBytes)
       gotData(path, stat)
     })
-    client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
-      bounds.heard(zxid)
+    client.askPath(opCodes.getAcl, path, (error, bodyReader, responseZxid) => {
+      bounds.heard(responseZxid)
       if (stat === undefined) return // The request for its data already failed.
       if (error !== 0) return handleError('getAcl', path, error)
-      const acl = readAcl(body)
-      const laterStat = body.bytes.subarray(body.end - statBytes, body.end)
+      const acl = readAcl(bodyReader)
+      const laterStat = bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)
       if (!haveSameAcl(stat, laterStat)) {
         bounds.changed(path)
         pendingPaths.push(path)
@@ -109,13 +109,13 @@ export async function walkZnodes(
 
   // The ACL comes first, because its stat tells how much data the multiRead will bring.
   function readAclAndQueue(path: ByteString): void {
-    client.askPath(opCodes.getAcl, path, (error, body, zxid) => {
-      bounds.heard(zxid)
+    client.askPath(opCodes.getAcl, path, (error, bodyReader, responseZxid) => {
+      bounds.heard(responseZxid)
       if (error !== 0) return handleError('getAcl', path, error)
-      const stat = body.bytes.subarray(body.end - statBytes, body.end)
-      const acl = readAcl(body)
-      queue.add(path, readDataLength(stat), ({ error, data, stat: laterStat }, zxid) => {
-        bounds.heard(zxid)
+      const stat = bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)
+      const acl = readAcl(bodyReader)
+      readQueue.add(path, readDataLength(stat), ({ error, data, stat: laterStat }, responseZxid) => {
+        bounds.heard(responseZxid)
         if (error !== 0) return handleError('get', path, error)
         if (!haveSameAcl(stat, laterStat)) {
           bounds.changed(path)
@@ -130,17 +130,17 @@ export async function walkZnodes(
 
   const readZnode = hasMultiRead ? readAclAndQueue : readInTwoRequests
 
-  const children =
+  const buildChildrenHandler =
     (path: ByteString): BatchReplyHandler =>
-    (error, body, zxid) => {
-      bounds.heard(zxid)
+    (error, bodyReader, responseZxid) => {
+      bounds.heard(responseZxid)
       if (error !== 0) return handleError('children', path, error)
-      pendingPaths.pushChildren(path, body)
-      if (hasZnodeChangedAfterZxid(body.bytes.subarray(body.pos, body.pos + statBytes), bounds.first))
+      pendingPaths.pushChildren(path, bodyReader)
+      if (hasZnodeChangedAfterZxid(bodyReader.bytes.subarray(bodyReader.pos, bodyReader.pos + statBytes), bounds.first))
         bounds.changed(path)
     }
 
-  const goOn = (): void => {
+  const sendMoreRequests = (): void => {
     if (client.room >= client.window.size / refillDivisor || client.outstanding === 0) {
       while (client.room >= 2) {
         const nextPath = pendingPaths.pop()
@@ -149,10 +149,10 @@ export async function walkZnodes(
       }
       client.send()
     }
-    if (queue.size >= client.outstanding) queue.flush()
+    if (readQueue.size >= client.outstanding) readQueue.flush()
     if (client.outstanding === 0 && pendingPaths.isEmpty) resolve()
   }
-  await client.pumpRequests(goOn, promise)
+  await client.pumpRequests(sendMoreRequests, promise)
   return { bounds, unreadable }
 }
 

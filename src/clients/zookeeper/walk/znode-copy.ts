@@ -68,8 +68,8 @@ export class ZnodeCopy {
     this.remove(path)
     this.#record.writeUInt32BE(this.#lines.add(formatApiZnodeLine(znode)), 0)
     this.#record.writeUInt32BE(data?.length ?? 0, 4)
-    const key = new ByteSpan(Buffer.from(path, 'latin1'), 0, path.length)
-    const handle = table.add(key, new ByteSpan(this.#record, 0, recordBytes), acl)
+    const pathSpan = new ByteSpan(Buffer.from(path, 'latin1'), 0, path.length)
+    const handle = table.add(pathSpan, new ByteSpan(this.#record, 0, recordBytes), acl)
     const { bytes, start } = table.stat(handle)
     stat.copy(bytes, start, 0, sharedStatBytes)
     table.setPzxid(handle, readPzxid(stat))
@@ -88,12 +88,12 @@ export class ZnodeCopy {
    */
   async read(
     client: BatchClient,
-    paths: readonly ByteString[],
-    { onZnode, ...options }: Partial<Omit<WalkOptions, 'isWanted'>> = {},
+    rootPaths: readonly ByteString[],
+    { onZnode, ...walkOptions }: Partial<Omit<WalkOptions, 'isWanted'>> = {},
   ): Promise<ConsistencyTracker> {
     const maskedPaths: ByteString[] = []
-    const { bounds, unreadable } = await walkZnodes(client, paths, {
-      ...options,
+    const { bounds, unreadable } = await walkZnodes(client, rootPaths, {
+      ...walkOptions,
       isWanted: path => path !== dcosctlZnodePath && !this.has(path),
       onZnode: znode => {
         if (hasMaskedAclPasswordDigest(znode.acl)) maskedPaths.push(znode.path)
@@ -111,26 +111,26 @@ export class ZnodeCopy {
     return bounds
   }
 
-  /** Returns the znodes whose stat counts other children than the copy has. The root has `leftOut` more. */
-  findWrongChildCounts(leftOut: number): readonly ByteString[] {
+  /** Returns the znodes whose stat counts other children than the copy has. The root has `omittedChildCount` more. */
+  findWrongChildCounts(omittedChildCount: number): readonly ByteString[] {
     const table = this.#table
-    const counts = new Int32Array(table.handlesEnd)
-    counts[table.findKey('/')] = leftOut
+    const childCounts = new Int32Array(table.handlesEnd)
+    childCounts[table.findKey('/')] = omittedChildCount
     for (const path of this.paths()) {
-      const parent = path === '/' ? 0 : table.findKey(getParentZnodePath(path))
-      counts[parent] = (counts[parent] ?? 0) + 1
+      const parentHandle = path === '/' ? 0 : table.findKey(getParentZnodePath(path))
+      childCounts[parentHandle] = (childCounts[parentHandle] ?? 0) + 1
     }
-    const wrongHandles = table.handles().filter(handle => counts[handle] !== table.children(handle))
-    return wrongHandles.map(handle => table.key(handle)).toArray()
+    const miscountedHandles = table.handles().filter(handle => childCounts[handle] !== table.children(handle))
+    return miscountedHandles.map(handle => table.key(handle)).toArray()
   }
 
   /** Removes the znodes whose parent was gone when it was to be read, and returns them. Readers refuse such a copy. */
   removeOrphans(): readonly ByteString[] {
-    const orphans = this.paths()
+    const orphanPaths = this.paths()
       .filter(path => !this.has(getParentZnodePath(path)))
       .toArray()
-    for (const path of orphans) this.remove(path)
-    return orphans.length === 0 ? [] : [...orphans, ...this.removeOrphans()]
+    for (const path of orphanPaths) this.remove(path)
+    return orphanPaths.length === 0 ? [] : [...orphanPaths, ...this.removeOrphans()]
   }
 
   summarize(): { readonly totals: ZnodeTotals; readonly largest: LargestZnode } {
@@ -147,9 +147,9 @@ export class ZnodeCopy {
 
   /** Streams one line for each znode, once. The stream does not keep the table in memory. */
   takeLines(): AsyncGenerator<Uint8Array> {
-    const isCurrent = new Uint8Array(this.#lines.count)
-    for (const handle of this.#table.handles()) isCurrent[this.#readRecord(handle).line] = 1
-    return this.#lines.bytes(isMarkedIn(isCurrent))
+    const currentLineMarks = new Uint8Array(this.#lines.count)
+    for (const handle of this.#table.handles()) currentLineMarks[this.#readRecord(handle).line] = 1
+    return this.#lines.bytes(isMarkedIn(currentLineMarks))
   }
 
   discard(): void {

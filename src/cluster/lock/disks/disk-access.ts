@@ -48,9 +48,9 @@ export const readDiskLocks = (ctx: DiskLockContext): Promise<DiskLockStateOfAllM
  * Refreshes the lock with this text on every master that has it.
  * @throws DcosctlError REFUSED
  */
-export const refreshDiskLocks = (ctx: DiskLockContext, text: string): Promise<DiskLockStateOfAllMasters> =>
+export const refreshDiskLocks = (ctx: DiskLockContext, lockText: string): Promise<DiskLockStateOfAllMasters> =>
   queryDisks(ctx, listMastersWithShell(ctx), async master =>
-    runLockScript(ctx, master, refreshDiskLockScript, { expected: text }),
+    runLockScript(ctx, master, refreshDiskLockScript, { expected: lockText }),
   )
 
 export interface DiskLockChange {
@@ -88,13 +88,13 @@ export const changeDiskLocks = (
 
 async function queryDisks(
   ctx: DiskLockContext,
-  names: readonly NodeName[],
-  askOne: (master: NodeName) => Promise<string>,
+  masterNames: readonly NodeName[],
+  queryMaster: (master: NodeName) => Promise<string>,
 ): Promise<DiskLockStateOfAllMasters> {
-  const results = await Promise.all(
-    names.map(async master => {
+  const masterAnswers = await Promise.all(
+    masterNames.map(async master => {
       try {
-        return { master, said: await askOne(master) }
+        return { master, said: await queryMaster(master) }
       } catch (error) {
         return { master, why: errorMessage(error) }
       }
@@ -102,10 +102,10 @@ async function queryDisks(
   )
   return {
     masters: listMastersWithShell(ctx).length,
-    asked: results.flatMap(({ master, said: output }) =>
+    asked: masterAnswers.flatMap(({ master, said: output }) =>
       output === undefined ? [] : [parseDiskState(master, output)],
     ),
-    failures: results.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, reason: why }])),
+    failures: masterAnswers.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, reason: why }])),
   }
 }
 
@@ -126,18 +126,18 @@ async function runLockScript(
 }
 
 function parseDiskState(master: NodeName, output: string): MasterDiskLockState {
-  const values = (key: string) =>
+  const getValues = (key: string) =>
     output.split('\n').flatMap(line => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
-  const [text] = values('claim')
+  const [text] = getValues('claim')
   return {
     master,
-    token: Number(values('token')[0]) || 0,
-    releasedRuns: values('released'),
+    token: Number(getValues('token')[0]) || 0,
+    releasedRuns: getValues('released'),
     // Use the absolute age, since the clock may have been set back.
     claim:
       text === undefined
         ? undefined
-        : { text, node: parseDiskLock(master, text), ageSeconds: Math.abs(Number(values('age')[0])) },
+        : { text, node: parseDiskLock(master, text), ageSeconds: Math.abs(Number(getValues('age')[0])) },
   }
 }
 

@@ -67,9 +67,9 @@ export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLock
     const highestToken = Math.max(getHighestFencingTokenOnDisks(disks), tokenFloor)
     // A read-only run does not lock out others, so it needs no new token.
     const token = kind === 'changing' ? highestToken + 1 : Math.max(highestToken, 1)
-    const node = { format: 1, cluster, run, runbook, kind, who, since: lockedAt, state: 'taking', token } as const
+    const record = { format: 1, cluster, run, runbook, kind, who, since: lockedAt, state: 'taking', token } as const
     const freeDisks = disks.asked.filter(({ master }) => !otherLocks.some(otherLock => otherLock.master === master))
-    const heldLock = freeDisks.length >= neededCount ? await writeLock(ctx, freeDisks, node, neededCount) : undefined
+    const heldLock = freeDisks.length >= neededCount ? await writeLock(ctx, freeDisks, record, neededCount) : undefined
     if (heldLock) return heldLock
     await pause(Math.random() * maxBackoffMs)
   }
@@ -79,39 +79,39 @@ export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLock
  * Returns how many masters' disks must hold the lock.
  * @throws NoMajorityError if too few masters answer
  */
-function countRequiredDisks(disks: DiskLockStateOfAllMasters, enough: NewDiskLockOptions['quorum']): number {
-  if (enough === 'reachable' && disks.asked.length > 0) return disks.asked.length
-  const majority = getQuorumSize(disks.masters)
-  if (disks.asked.length < majority) throw new NoMajorityError(disks)
-  return majority
+function countRequiredDisks(diskStates: DiskLockStateOfAllMasters, enough: NewDiskLockOptions['quorum']): number {
+  if (enough === 'reachable' && diskStates.asked.length > 0) return diskStates.asked.length
+  const majorityCount = getQuorumSize(diskStates.masters)
+  if (diskStates.asked.length < majorityCount) throw new NoMajorityError(diskStates)
+  return majorityCount
 }
 
 /** Writes the lock to these disks and confirms it. If too few accept it, removes it again and returns undefined. */
 async function writeLock(
   ctx: DiskLockContext,
-  freeDisks: DiskLockStateOfAllMasters['asked'],
+  unlockedDisks: DiskLockStateOfAllMasters['asked'],
   record: DiskLockRecord,
   neededCount: number,
 ): Promise<HeldDiskLock | undefined> {
   const { run, token, kind } = record
   const [takingText, runningText] = [serializeDiskLock(record), serializeDiskLock({ ...record, state: 'running' })]
-  const afterClaim = await changeDiskLocks(
+  const disksAfterClaim = await changeDiskLocks(
     ctx,
-    freeDisks.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: takingText })),
+    unlockedDisks.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: takingText })),
   )
-  const claimedDisks = filterDisksWithLock(afterClaim, takingText)
+  const claimedDisks = filterDisksWithLock(disksAfterClaim, takingText)
   if (claimedDisks.length >= neededCount) {
     const tokenField = kind === 'changing' ? { token: { token, run } } : {}
-    const afterConfirm = await changeDiskLocks(
+    const disksAfterConfirm = await changeDiskLocks(
       ctx,
       claimedDisks.map(({ master }) => ({ master, from: takingText, to: runningText, ...tokenField })),
     )
-    if (filterDisksWithLock(afterConfirm, runningText).length >= neededCount)
+    if (filterDisksWithLock(disksAfterConfirm, runningText).length >= neededCount)
       return createHeldLock(ctx, { ...record, state: 'running' }, neededCount)
   }
   await removeLocks(
     ctx,
-    freeDisks.flatMap(({ master }) => [takingText, runningText].map(from => ({ master, from, to: '' }))),
+    unlockedDisks.flatMap(({ master }) => [takingText, runningText].map(from => ({ master, from, to: '' }))),
   )
   return undefined
 }
@@ -121,8 +121,8 @@ async function writeLock(
  * `running`.
  */
 async function removeLocks(ctx: DiskLockContext, changes: readonly DiskLockChange[]): Promise<void> {
-  const rounds = Map.groupBy(changes, ({ from }) => from)
-  for (const round of rounds.values()) await changeDiskLocks(ctx, round)
+  const changesByOldText = Map.groupBy(changes, ({ from }) => from)
+  for (const roundChanges of changesByOldText.values()) await changeDiskLocks(ctx, roundChanges)
 }
 
 /**
@@ -154,54 +154,54 @@ async function takeOver(
   { run, who, tokenFloor = 0 }: DiskLockOptions,
   checkLocks: (ownLocks: ReturnType<typeof listValidDiskLocks>) => void,
 ): Promise<HeldLock> {
-  const disks = await readDiskLocks(ctx)
-  const claims = listValidDiskLocks(disks)
+  const diskStates = await readDiskLocks(ctx)
+  const claims = listValidDiskLocks(diskStates)
   const otherClaims = claims.filter(({ node }) => node.run !== run)
   if (otherClaims.length > 0) throw lockedOnDisksError(otherClaims)
   const ownClaims = claims.filter(({ node }) => node.run === run)
   checkLocks(ownClaims)
   const newestClaim = ownClaims.toSorted((a, b) => b.node.token - a.node.token)[0]
   if (!newestClaim)
-    throw disks.failures.length > 0 && disks.asked.length < getQuorumSize(disks.masters)
-      ? new NoMajorityError(disks)
+    throw diskStates.failures.length > 0 && diskStates.asked.length < getQuorumSize(diskStates.masters)
+      ? new NoMajorityError(diskStates)
       : new LockNotHeldError(run)
-  const neededCount = countRequiredDisks(disks, 'majority')
-  const token = Math.max(getHighestFencingTokenOnDisks(disks), tokenFloor) + 1
-  const node: DiskLockRecord = { ...newestClaim.node, who, state: 'running', token }
-  const text = serializeDiskLock(node)
+  const neededCount = countRequiredDisks(diskStates, 'majority')
+  const token = Math.max(getHighestFencingTokenOnDisks(diskStates), tokenFloor) + 1
+  const lockRecord: DiskLockRecord = { ...newestClaim.node, who, state: 'running', token }
+  const text = serializeDiskLock(lockRecord)
   const disksAfter = await changeDiskLocks(
     ctx,
-    disks.asked.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: text, token: { token, run } })),
+    diskStates.asked.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: text, token: { token, run } })),
   )
   const claimedDisks = filterDisksWithLock(disksAfter, text)
-  if (claimedDisks.length >= neededCount) return createHeldLock(ctx, node, neededCount)
+  if (claimedDisks.length >= neededCount) return createHeldLock(ctx, lockRecord, neededCount)
   // Someone else resumed the run at the same moment, so undo our change on the disks that we reached first.
-  const oldTextByMaster = new Map(disks.asked.map(({ master, claim }) => [master, claim?.text ?? '']))
+  const oldTextByMaster = new Map(diskStates.asked.map(({ master, claim }) => [master, claim?.text ?? '']))
   await changeDiskLocks(
     ctx,
     claimedDisks.map(({ master }) => ({ master, from: text, to: oldTextByMaster.get(master) ?? '' })),
   )
-  const winners = listValidDiskLocks(disksAfter).filter(({ text: lockText }) => lockText !== text)
-  throw winners.length > 0 ? lockedOnDisksError(winners) : new NoMajorityError(disksAfter)
+  const rivalLocks = listValidDiskLocks(disksAfter).filter(({ text: lockText }) => lockText !== text)
+  throw rivalLocks.length > 0 ? lockedOnDisksError(rivalLocks) : new NoMajorityError(disksAfter)
 }
 
 /**
  * Releases the lock of a run whose workstation or journal is lost. Returns whether there was one.
  * @throws NoMajorityError, or ClusterLockedError while the run is active
  */
-export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, run: string): Promise<boolean> {
-  const disks = await readDiskLocks(ctx)
-  const ownLocks = disks.asked.filter(({ claim }) => claim?.node.run === run)
-  if (ownLocks.length === 0) return false
-  assertNotActive(listValidDiskLocks(disks).filter(({ node }) => node.run === run))
-  countRequiredDisks(disks, 'majority')
+export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, runId: string): Promise<boolean> {
+  const diskStates = await readDiskLocks(ctx)
+  const lockedDisks = diskStates.asked.filter(({ claim }) => claim?.node.run === runId)
+  if (lockedDisks.length === 0) return false
+  assertNotActive(listValidDiskLocks(diskStates).filter(({ node }) => node.run === runId))
+  countRequiredDisks(diskStates, 'majority')
   const disksAfter = await changeDiskLocks(
     ctx,
-    disks.asked
-      .filter(({ claim }) => claim === undefined || claim.node.run === run)
-      .map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: '', released: run })),
+    diskStates.asked
+      .filter(({ claim }) => claim === undefined || claim.node.run === runId)
+      .map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: '', released: runId })),
   )
-  const remainingLocks = listValidDiskLocks(disksAfter).filter(({ node }) => node.run === run)
+  const remainingLocks = listValidDiskLocks(disksAfter).filter(({ node }) => node.run === runId)
   if (remainingLocks.length > 0) throw lockedOnDisksError(remainingLocks, 'Its process was active a moment ago.')
   return true
 }
@@ -212,22 +212,22 @@ export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, run: string
  */
 export async function refuseIfLockedOnDisks(
   ctx: DiskLockContext,
-  beside: 'nobody' | 'a paused run' = 'nobody',
+  tolerated: 'nobody' | 'a paused run' = 'nobody',
 ): Promise<{ readonly token: number }> {
   const disks = await readDiskLocks(ctx)
-  const others = listConfirmedDiskLocks(disks).filter(({ node }) => beside === 'nobody' || node.state === 'running')
+  const others = listConfirmedDiskLocks(disks).filter(({ node }) => tolerated === 'nobody' || node.state === 'running')
   if (others.length > 0) throw lockedOnDisksError(others)
   return { token: getHighestFencingTokenOnDisks(disks) }
 }
 
 function createHeldLock(ctx: DiskLockContext, initialRecord: DiskLockRecord, needed: number): HeldDiskLock {
   const { run, token } = initialRecord
-  let node = initialRecord
+  let currentRecord = initialRecord
   const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(initialRecord), enough: needed })
 
   const rewriteLock = async (to: string, released?: string): Promise<void> => {
     if (hold.lossSignal.aborted) throw hold.lossSignal.reason
-    const from = serializeDiskLock(node)
+    const from = serializeDiskLock(currentRecord)
     const disksAfter = await changeDiskLocks(
       ctx,
       ctx.file.masters.map(({ name: master }) => ({
@@ -239,12 +239,12 @@ function createHeldLock(ctx: DiskLockContext, initialRecord: DiskLockRecord, nee
     )
     const writtenCount = disksAfter.asked.filter(({ claim }) => (claim?.text ?? '') === to).length
     if (writtenCount >= needed) return
-    const reasons = disksAfter.failures.map(({ master, reason }) => `${master}: ${reason}`)
+    const failureTexts = disksAfter.failures.map(({ master, reason }) => `${master}: ${reason}`)
     const otherLock = listValidDiskLocks(disksAfter).find(({ node }) => node.run !== run)
     throw new LockLostError(
       otherLock
         ? `run ${otherLock.node.run} has it`
-        : `too few masters could be reached: ${reasons.join('; ') || 'it is no longer there'}`,
+        : `too few masters could be reached: ${failureTexts.join('; ') || 'it is no longer there'}`,
       run,
     )
   }
@@ -252,10 +252,10 @@ function createHeldLock(ctx: DiskLockContext, initialRecord: DiskLockRecord, nee
   return {
     hold,
     async leave() {
-      const pausedRecord: DiskLockRecord = { ...node, state: 'paused' }
+      const pausedRecord: DiskLockRecord = { ...currentRecord, state: 'paused' }
       stop()
       await rewriteLock(serializeDiskLock(pausedRecord))
-      node = pausedRecord
+      currentRecord = pausedRecord
     },
     async withdraw() {
       stop()

@@ -16,11 +16,11 @@ export function lockedOnDisksError(claims: readonly DiskLockOnMaster[], reason?:
   const newestClaim = claims.toSorted((a, b) => b.node.token - a.node.token)[0]
   if (!newestClaim) return new ClusterLockedError(undefined, undefined, reason)
   const { node } = newestClaim
-  const ownLocks = claims.filter(claim => claim.node.run === node.run)
+  const holderClaims = claims.filter(claim => claim.node.run === node.run)
   const { kind: _, ...sharedFields } = node
   const { format, run, who, since, token } = node
-  const driver = ownLocks.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
-  const where = `The lock is on the disk${ownLocks.length > 1 ? 's' : ''} of ${listMasters(ownLocks)}.`
+  const driver = holderClaims.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
+  const where = `The lock is on the disk${holderClaims.length > 1 ? 's' : ''} of ${listMasters(holderClaims)}.`
   const state = node.state === 'paused' ? 'paused' : 'running'
   return new ClusterLockedError({ ...sharedFields, state }, driver, reason === undefined ? where : `${where} ${reason}`)
 }
@@ -28,17 +28,17 @@ export function lockedOnDisksError(claims: readonly DiskLockOnMaster[], reason?:
 /** No run got a majority, because several started at once or one died while taking the lock. */
 export class LockRaceError extends DcosctlError {
   constructor(claims: readonly DiskLockOnMaster[], { masters, asked }: DiskLockStateOfAllMasters) {
-    const [other] = claims
-    const rivalText = other
-      ? `run ${other.node.run} of ${other.node.who.user}@${other.node.who.host} is taking it, or was interrupted while doing so (on ${listMasters(claims)})`
+    const [rival] = claims
+    const rivalText = rival
+      ? `run ${rival.node.run} of ${rival.node.who.user}@${rival.node.who.host} is taking it, or was interrupted while doing so (on ${listMasters(claims)})`
       : 'another run was taking it at the same time'
     super('LOCKED', {
       what: `The lock must be written to the disks of ${getQuorumSize(masters)} of ${masters} masters, and that failed (${asked.length} can be reached): ${rivalText}.`,
       state: 'Nothing was changed; this run removed its own part of the lock.',
       next: [
         'try again in a minute',
-        ...(other
-          ? [suggest`if that run is gone, release its lock:  dcosctl run abandon ${other.node.run} --lost --reason …`]
+        ...(rival
+          ? [suggest`if that run is gone, release its lock:  dcosctl run abandon ${rival.node.run} --lost --reason …`]
           : []),
       ],
     })

@@ -14,7 +14,7 @@ const diskLockSchema = z.object({
 export type DiskLockRecord = Readonly<z.infer<typeof diskLockSchema>>
 
 /** Returns the lock as one line of JSON. Two locks are equal if their texts are. */
-export const serializeDiskLock = (node: DiskLockRecord): string => JSON.stringify(node)
+export const serializeDiskLock = (lockRecord: DiskLockRecord): string => JSON.stringify(lockRecord)
 
 /**
  * Parses the text of a master's claim.json.

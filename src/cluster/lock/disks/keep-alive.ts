@@ -37,17 +37,17 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
    * Returns true if the lock is still ours, or undefined if too few masters answered to know.
    * @throws LockLostError if it is certainly lost
    */
-  const isOurs = (disks: DiskLockStateOfAllMasters): true | undefined => {
+  const confirmLockHeld = (diskStates: DiskLockStateOfAllMasters): true | undefined => {
     if (lossController.signal.aborted) throw lossController.signal.reason
-    const heldCount = filterDisksWithLock(disks, text).length
+    const heldCount = filterDisksWithLock(diskStates, text).length
     if (heldCount >= enough) return true
-    const otherDisks = disks.asked.filter(({ claim }) => claim?.text !== text)
-    if (heldCount + disks.failures.length >= enough) return undefined
-    const otherLock = otherDisks.find(({ claim }) => claim !== undefined)?.claim?.node
+    const disksWithoutOurLock = diskStates.asked.filter(({ claim }) => claim?.text !== text)
+    if (heldCount + diskStates.failures.length >= enough) return undefined
+    const otherLock = disksWithoutOurLock.find(({ claim }) => claim !== undefined)?.claim?.node
     const error = new LockLostError(
       otherLock
         ? `run ${otherLock.run} holds it on the masters' disks now, by ${otherLock.who.user}@${otherLock.who.host}`
-        : `it is gone from the disks of ${otherDisks.map(({ master }) => master).join(' and ')}`,
+        : `it is gone from the disks of ${disksWithoutOurLock.map(({ master }) => master).join(' and ')}`,
       run,
     )
     stop()
@@ -56,7 +56,7 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
   }
 
   /** Copies the lock to masters that were down, so that it survives the loss of a minority. */
-  const copyToOthers = async ({ asked }: DiskLockStateOfAllMasters): Promise<void> => {
+  const copyToUnlockedDisks = async ({ asked }: DiskLockStateOfAllMasters): Promise<void> => {
     const unlockedDisks = asked.filter(({ claim }) => claim === undefined)
     if (unlockedDisks.length > 0)
       await changeDiskLocks(
@@ -65,19 +65,19 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
       )
   }
 
-  const ticker = setInterval(() => {
+  const refreshTimer = setInterval(() => {
     if (isRefreshing) return
     isRefreshing = true
     refreshDiskLocks(ctx, text)
-      .then(isOurs)
-      .catch(() => {}) // `isOurs` has already aborted `lost` if the lock is gone.
+      .then(confirmLockHeld)
+      .catch(() => {}) // `confirmLockHeld` has already aborted `lost` if the lock is gone.
       .finally(() => {
         isRefreshing = false
       })
   }, refreshIntervalMs)
-  ticker.unref()
+  refreshTimer.unref()
   function stop(): void {
-    clearInterval(ticker)
+    clearInterval(refreshTimer)
   }
 
   return {
@@ -86,13 +86,13 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
       token,
       lossSignal: lossController.signal,
       async assertHeld() {
-        const deadline = performance.now() + requestTimeoutMs
+        const deadlineMs = performance.now() + requestTimeoutMs
         for (;;) {
-          const disks = await refreshDiskLocks(ctx, text)
-          if (isOurs(disks)) return copyToOthers(disks)
-          if (performance.now() > deadline) {
-            const reason = disks.failures.map(({ master, reason }) => `${master}: ${reason}`).join('; ')
-            throw new LockLostError(`a majority of the masters can't be reached to check it: ${reason}`, run)
+          const diskStates = await refreshDiskLocks(ctx, text)
+          if (confirmLockHeld(diskStates)) return copyToUnlockedDisks(diskStates)
+          if (performance.now() > deadlineMs) {
+            const failuresText = diskStates.failures.map(({ master, reason }) => `${master}: ${reason}`).join('; ')
+            throw new LockLostError(`a majority of the masters can't be reached to check it: ${failuresText}`, run)
           }
           await pause(pollIntervalMs)
         }

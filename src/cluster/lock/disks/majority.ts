@@ -23,8 +23,8 @@ function isDead({ node, ageSeconds }: DiskLockWithAge, releasedRuns: ReadonlySet
 }
 
 /** Returns the locks that once had a majority. They still count after losing a disk. */
-export const listConfirmedDiskLocks = (disks: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] =>
-  listValidDiskLocks(disks).filter(({ node }) => node.state !== 'taking')
+export const listConfirmedDiskLocks = (diskStates: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] =>
+  listValidDiskLocks(diskStates).filter(({ node }) => node.state !== 'taking')
 
 export const isDiskLockActive = ({ node, ageSeconds }: DiskLockWithAge): boolean =>
   node.state === 'running' && ageSeconds <= deadAfterSeconds
@@ -35,5 +35,5 @@ export const getHighestFencingTokenOnDisks = ({ asked }: DiskLockStateOfAllMaste
 /** Returns the disks that hold a lock with exactly this text. */
 export const filterDisksWithLock = (
   { asked }: DiskLockStateOfAllMasters,
-  text: string,
-): readonly MasterDiskLockState[] => asked.filter(({ claim }) => claim?.text === text)
+  lockText: string,
+): readonly MasterDiskLockState[] => asked.filter(({ claim }) => claim?.text === lockText)

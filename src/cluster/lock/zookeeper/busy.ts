@@ -8,10 +8,10 @@ import type { LockState } from './lock-state.ts'
  * @throws ClusterBusyError while a run is active, ClusterLockedError if the lock says `running` but its process has
  * died
  */
-export async function assertNoActiveRun(readState: () => Promise<LockState>): Promise<void> {
+export async function assertNoActiveRun(fetchLockState: () => Promise<LockState>): Promise<void> {
   let orphanedToken: number | undefined
   for (;;) {
-    const { claim, holder } = await readState()
+    const { claim, holder } = await fetchLockState()
     if (claim?.node.state !== 'running') return
     if (holder) throw new ClusterBusyError(claim.node)
     if (claim.node.token === orphanedToken) throw new ClusterLockedError(claim.node, undefined, deadProcessNote)

@@ -33,13 +33,13 @@ const describeHolder = (holder: LockHolderRecord | undefined): string =>
 
 /** The run holds no lock that could be resumed. */
 export class LockNotHeldError extends DcosctlError {
-  constructor(run: string) {
+  constructor(runId: string) {
     super('REFUSED', {
-      what: `Run ${run} no longer holds the lock on this cluster: it was released, abandoned, or removed by hand.`,
+      what: `Run ${runId} no longer holds the lock on this cluster: it was released, abandoned, or removed by hand.`,
       state: 'Nothing was changed by this command.',
       next: [
-        suggest`look at the run:  dcosctl run show ${run}`,
-        suggest`if it is still listed as unfinished, end it:  dcosctl run abandon ${run} --reason '…'`,
+        suggest`look at the run:  dcosctl run show ${runId}`,
+        suggest`if it is still listed as unfinished, end it:  dcosctl run abandon ${runId} --reason '…'`,
       ],
     })
     this.name = 'LockNotHeldError'
@@ -76,8 +76,8 @@ export class ClusterBusyError extends DcosctlError {
 
 /** This run already holds a read lock. */
 export class ReadLockAlreadyHeldError extends DcosctlError {
-  constructor(run: string, holder: ReadLockRecord | undefined) {
-    super('LOCKED', { what: `Run ${run} is already active${holder ? `, by ${formatProcess(holder.who)}` : ''}.` })
+  constructor(runId: string, readLock: ReadLockRecord | undefined) {
+    super('LOCKED', { what: `Run ${runId} is already active${readLock ? `, by ${formatProcess(readLock.who)}` : ''}.` })
     this.name = 'ReadLockAlreadyHeldError'
   }
 }

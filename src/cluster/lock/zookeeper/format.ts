@@ -67,14 +67,14 @@ export type LockRecord = Readonly<z.infer<typeof claim>>
 export type LockHolderRecord = Readonly<z.infer<typeof holder>>
 export type ReadLockRecord = Readonly<z.infer<typeof reading>>
 
-export const encodeLockRecord = (node: LockRecord | LockHolderRecord | ReadLockRecord): Buffer =>
-  Buffer.from(`${JSON.stringify(node)}\n`)
+export const encodeLockRecord = (record: LockRecord | LockHolderRecord | ReadLockRecord): Buffer =>
+  Buffer.from(`${JSON.stringify(record)}\n`)
 
 /**
  * Parses the content of /dcosctl/claim.
  * @throws DcosctlError REFUSED if this version of dcosctl can't read it
  */
-export const parseLockRecord = (bytes: Buffer): LockRecord => read(lockZnodePaths.claim, claim, bytes)
+export const parseLockRecord = (znodeData: Buffer): LockRecord => read(lockZnodePaths.claim, claim, znodeData)
 /**
  * Parses the content of /dcosctl/holder.
  * @throws DcosctlError REFUSED
@@ -92,36 +92,36 @@ export const encodeFencingTokenCounter = (token: number): Buffer => Buffer.from(
  * Parses the number in /dcosctl/token.
  * @throws DcosctlError REFUSED
  */
-export function parseFencingTokenCounter(bytes: Buffer): number {
-  const text = bytes.toString('utf8').trim()
-  if (!/^\d{1,15}$/.test(text))
-    throw unreadableZnodeError(lockZnodePaths.token, `holds ${JSON.stringify(text.slice(0, 40))}, wanted a number`)
-  return Number(text)
+export function parseFencingTokenCounter(znodeData: Buffer): number {
+  const tokenText = znodeData.toString('utf8').trim()
+  if (!/^\d{1,15}$/.test(tokenText))
+    throw unreadableZnodeError(lockZnodePaths.token, `holds ${JSON.stringify(tokenText.slice(0, 40))}, wanted a number`)
+  return Number(tokenText)
 }
 
-function read<T>(path: string, schema: z.ZodType<T>, bytes: Buffer): T {
-  let value: unknown
+function read<T>(znodePath: string, schema: z.ZodType<T>, znodeData: Buffer): T {
+  let parsedJson: unknown
   try {
-    value = JSON.parse(bytes.toString('utf8'))
+    parsedJson = JSON.parse(znodeData.toString('utf8'))
   } catch {
-    throw unreadableZnodeError(path, 'is not JSON')
+    throw unreadableZnodeError(znodePath, 'is not JSON')
   }
-  const format = z.object({ format: z.number() }).safeParse(value)
-  if (format.success && format.data.format !== 1) {
-    throw unreadableZnodeError(path, `has format ${format.data.format}, this dcosctl knows format 1`)
+  const formatResult = z.object({ format: z.number() }).safeParse(parsedJson)
+  if (formatResult.success && formatResult.data.format !== 1) {
+    throw unreadableZnodeError(znodePath, `has format ${formatResult.data.format}, this dcosctl knows format 1`)
   }
-  const parseResult = schema.safeParse(value)
+  const parseResult = schema.safeParse(parsedJson)
   if (!parseResult.success)
     throw unreadableZnodeError(
-      path,
+      znodePath,
       `is not what dcosctl writes (${z.prettifyError(parseResult.error).replaceAll('\n', ' ')})`,
     )
   return parseResult.data
 }
 
-function unreadableZnodeError(path: string, finding: string): DcosctlError {
+function unreadableZnodeError(path: string, problemText: string): DcosctlError {
   return new DcosctlError('REFUSED', {
-    what: `ZooKeeper's ${path} ${finding}.`,
+    what: `ZooKeeper's ${path} ${problemText}.`,
     state: 'Somebody else may be working on this cluster. Nothing was changed.',
     next: ['use the version of dcosctl that wrote it, or ask whoever works on this cluster before removing it'],
   })

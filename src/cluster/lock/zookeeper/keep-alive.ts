@@ -41,9 +41,9 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
   let provedAt = clock.monotonic()
   let isVerifying = false
 
-  const lose = (reason: string, cause?: unknown): LockLostError => {
+  const lose = (lossReason: string, cause?: unknown): LockLostError => {
     stop()
-    const error = new LockLostError(reason, run, cause)
+    const error = new LockLostError(lossReason, run, cause)
     lost.abort(error)
     return error
   }
@@ -82,15 +82,15 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
         isVerifying = false
       })
   }
-  const ticker = setInterval(onTick, Math.max(10, session.timeoutMs * tickIntervalFraction))
-  ticker.unref()
-  const unlisten = session.listen(({ kind }) => {
+  const verifyTimer = setInterval(onTick, Math.max(10, session.timeoutMs * tickIntervalFraction))
+  verifyTimer.unref()
+  const stopListening = session.listen(({ kind }) => {
     if (kind === 'expired') lose('the ZooKeeper session has expired')
     if (kind === 'closed') lose('the ZooKeeper session was closed')
   })
   function stop(): void {
-    clearInterval(ticker)
-    unlisten()
+    clearInterval(verifyTimer)
+    stopListening()
   }
 
   return {

@@ -29,11 +29,11 @@ export async function readLockState(session: ZookeeperSession): Promise<LockStat
 
 /** Reads the lock without waiting for a quorum, for `status`. The result may be slightly out of date. */
 export async function readLockStateWithoutSync(session: ZookeeperSession): Promise<LockState> {
-  const claim = await ignoreNoNode(session.get(lockZnodePaths.claim))
-  const holder = await ignoreNoNode(session.get(lockZnodePaths.holder))
+  const claimZnode = await ignoreNoNode(session.get(lockZnodePaths.claim))
+  const holderZnode = await ignoreNoNode(session.get(lockZnodePaths.holder))
   return {
-    claim: claim && { node: parseLockRecord(claim.data), version: claim.stat.version },
-    holder: holder && { node: parseLockHolderRecord(holder.data), stat: holder.stat },
+    claim: claimZnode && { node: parseLockRecord(claimZnode.data), version: claimZnode.stat.version },
+    holder: holderZnode && { node: parseLockHolderRecord(holderZnode.data), stat: holderZnode.stat },
   }
 }
 
@@ -43,9 +43,9 @@ export async function readLockStateWithoutSync(session: ZookeeperSession): Promi
  */
 export async function listReadLocks(session: ZookeeperSession): Promise<readonly ReadLockRecord[]> {
   await session.sync()
-  const names = (await ignoreNoNode(session.children(lockZnodePaths.reading))) ?? []
-  const nodes = await Promise.all(names.map(name => ignoreNoNode(session.get(`${lockZnodePaths.reading}/${name}`))))
-  return nodes.flatMap(node => (node ? [parseReadLockRecord(node.data)] : []))
+  const runIds = (await ignoreNoNode(session.children(lockZnodePaths.reading))) ?? []
+  const znodes = await Promise.all(runIds.map(runId => ignoreNoNode(session.get(`${lockZnodePaths.reading}/${runId}`))))
+  return znodes.flatMap(znode => (znode ? [parseReadLockRecord(znode.data)] : []))
 }
 
 export const ignoreNoNode = <T>(promise: Promise<T>): Promise<T | undefined> =>

@@ -26,23 +26,23 @@ interface ReadLock {
  * @throws ClusterBusyError while a run changes the cluster, ClusterLockedError if that run's process has died,
  * ReadLockAlreadyHeldError if this run already has the lock
  */
-export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly runbook: string }): Promise<ReadLock> {
-  const { session, clock, run, runbook, who, now } = reading
-  const path = `${lockZnodePaths.reading}/${run}`
+export async function acquireReadLock(options: ZookeeperLockOptions & { readonly runbook: string }): Promise<ReadLock> {
+  const { session, clock, run, runbook, who, now } = options
+  const lockPath = `${lockZnodePaths.reading}/${run}`
   await createLockZnodes(session)
   try {
     await session.create(
-      path,
+      lockPath,
       encodeLockRecord({ format: 1, run, runbook, who, since: now().toISOString() }),
       'ephemeral',
     )
   } catch (error) {
     if (!(error instanceof NodeExistsError)) throw error
-    const node = await ignoreNoNode(session.get(path))
-    if (node?.stat.ephemeralOwner !== session.id)
-      throw new ReadLockAlreadyHeldError(run, node && parseReadLockRecord(node.data))
+    const existingZnode = await ignoreNoNode(session.get(lockPath))
+    if (existingZnode?.stat.ephemeralOwner !== session.id)
+      throw new ReadLockAlreadyHeldError(run, existingZnode && parseReadLockRecord(existingZnode.data))
   }
-  const remove = async () => void (await ignoreNoNode(session.delete(path, anyVersion)))
+  const removeLockZnode = async () => void (await ignoreNoNode(session.delete(lockPath, anyVersion)))
   try {
     await assertNoActiveRun(() => readLockState(session))
     const { token } = await readFencingToken(session)
@@ -51,17 +51,17 @@ export async function acquireReadLock(reading: ZookeeperLockOptions & { readonly
       clock,
       run,
       token,
-      guard: [{ check: path, version: anyVersion }],
+      guard: [{ check: lockPath, version: anyVersion }],
     })
     return {
       hold,
       async end() {
         stop()
-        await remove()
+        await removeLockZnode()
       },
     }
   } catch (error) {
-    await remove()
+    await removeLockZnode()
     throw error
   }
 }

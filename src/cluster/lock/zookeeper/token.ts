@@ -12,14 +12,14 @@ export interface FencingTokenCounter {
 
 /** Creates dcosctl's persistent znodes if they are missing. */
 export async function createLockZnodes(session: ZookeeperSession): Promise<void> {
-  for (const [path, data] of [
+  for (const [path, initialData] of [
     [lockZnodePaths.root, Buffer.alloc(0)],
     [lockZnodePaths.token, encodeFencingTokenCounter(0)],
     [lockZnodePaths.reading, Buffer.alloc(0)],
   ] as const) {
     if (await session.exists(path)) continue
     try {
-      await session.create(path, data, 'persistent')
+      await session.create(path, initialData, 'persistent')
     } catch (error) {
       if (!(error instanceof NodeExistsError)) throw error
     }
@@ -35,16 +35,16 @@ export async function readFencingToken(session: ZookeeperSession): Promise<Fenci
   return { token: parseFencingTokenCounter(data), version: stat.version }
 }
 
-/** Raises the counter together with `changes`. @throws BadVersionError if somebody else was faster */
+/** Raises the counter together with `otherOperations`. @throws BadVersionError if somebody else was faster */
 export async function incrementFencingToken(
   session: ZookeeperSession,
   { token, version }: FencingTokenCounter,
-  changes: readonly MultiOp[],
+  otherOperations: readonly MultiOp[],
 ): Promise<FencingTokenCounter> {
   const nextCounter = { token: token + 1, version: version + 1 }
   await session.multi([
     { set: lockZnodePaths.token, data: encodeFencingTokenCounter(nextCounter.token), version },
-    ...changes,
+    ...otherOperations,
   ])
   return nextCounter
 }

@@ -53,7 +53,7 @@ export async function resumeZookeeperLock(
   options: ZookeeperLockOptions & { readonly oldSessionTimeoutMs: number },
 ): Promise<HeldLock> {
   const { session, clock, run, who, oldSessionTimeoutMs } = options
-  const deadline = clock.monotonic() + oldSessionTimeoutMs
+  const deadlineMs = clock.monotonic() + oldSessionTimeoutMs
   await createLockZnodes(session)
   return becomeDriver(options, ({ claim, holder }) => {
     if (!claim) throw new LockNotHeldError(run)
@@ -69,7 +69,7 @@ export async function resumeZookeeperLock(
       session.detach()
       throw new ClusterLockedError(claim.node, holder.node, `Process ${pid} on this host is still working on it.`)
     }
-    if (clock.monotonic() >= deadline) throw new ClusterLockedError(claim.node, holder.node)
+    if (clock.monotonic() >= deadlineMs) throw new ClusterLockedError(claim.node, holder.node)
     return 'wait'
   })
 }
@@ -95,30 +95,30 @@ export async function adoptZookeeperLock(options: ZookeeperLockOptions): Promise
 /** The delay between attempts while an old session expires. */
 const retryIntervalMs = 100
 
-/** Makes this process the holder of the lock that `admit` returns. Retries if another process was faster. */
+/** Makes this process the holder of the lock that `decideLockRecord` returns. Retries if another process was faster. */
 async function becomeDriver(
   options: ZookeeperLockOptions,
-  admit: (state: LockState) => LockRecord | 'wait',
+  decideLockRecord: (lockState: LockState) => LockRecord | 'wait',
 ): Promise<HeldLock> {
   const { session } = options
   for (;;) {
-    const counter = await readFencingToken(session)
-    const state = await readLockState(session)
-    const admission = admit(state)
+    const tokenCounter = await readFencingToken(session)
+    const lockState = await readLockState(session)
+    const admission = decideLockRecord(lockState)
     if (admission === 'wait') {
       await pause(retryIntervalMs)
       continue
     }
-    const node: LockRecord = { ...admission, who: options.who, state: 'running', token: counter.token + 1 }
+    const lockRecord: LockRecord = { ...admission, who: options.who, state: 'running', token: tokenCounter.token + 1 }
     try {
       return createHeldLock(
         options,
-        node,
-        await incrementFencingToken(session, counter, buildDriverChanges(options, node, state)),
+        lockRecord,
+        await incrementFencingToken(session, tokenCounter, buildDriverChanges(options, lockRecord, lockState)),
       )
     } catch (error) {
-      if (await isOurs(options, node, error)) {
-        return createHeldLock(options, node, { token: counter.token + 1, version: counter.version + 1 })
+      if (await isOurs(options, lockRecord, error)) {
+        return createHeldLock(options, lockRecord, { token: tokenCounter.token + 1, version: tokenCounter.version + 1 })
       }
     }
   }
@@ -130,51 +130,51 @@ function ignoreConnectionLost(error: unknown): undefined {
 
 function buildDriverChanges(
   { run, who, now }: ZookeeperLockOptions,
-  node: LockRecord,
+  lockRecord: LockRecord,
   { claim, holder }: LockState,
 ): readonly MultiOp[] {
-  const driver: LockHolderRecord = { format: 1, run, who, since: now().toISOString(), token: node.token }
+  const holderRecord: LockHolderRecord = { format: 1, run, who, since: now().toISOString(), token: lockRecord.token }
   return [
     claim
-      ? { set: lockZnodePaths.claim, data: encodeLockRecord(node), version: claim.version }
-      : { create: lockZnodePaths.claim, data: encodeLockRecord(node), mode: 'persistent' },
+      ? { set: lockZnodePaths.claim, data: encodeLockRecord(lockRecord), version: claim.version }
+      : { create: lockZnodePaths.claim, data: encodeLockRecord(lockRecord), mode: 'persistent' },
     ...(holder ? [{ remove: lockZnodePaths.holder, version: holder.stat.version }] : []),
-    { create: lockZnodePaths.holder, data: encodeLockRecord(driver), mode: 'ephemeral' },
+    { create: lockZnodePaths.holder, data: encodeLockRecord(holderRecord), mode: 'ephemeral' },
   ]
 }
 
 /** Returns true if the write succeeded despite the error, because only the reply was lost. False means try again. */
-async function isOurs({ session, run }: ZookeeperLockOptions, node: LockRecord, error: unknown): Promise<boolean> {
+async function isOurs({ session, run }: ZookeeperLockOptions, record: LockRecord, error: unknown): Promise<boolean> {
   if (error instanceof BadVersionError || error instanceof NodeExistsError || error instanceof NoNodeError) return false
   if (!(error instanceof ZookeeperConnectionLostError && error.sent)) throw error
   const { claim, holder } = await readLockState(session).catch((cause: unknown) => {
     throw new LockUnconfirmedError(run, cause)
   })
-  return claim?.node.token === node.token && holder?.stat.ephemeralOwner === session.id
+  return claim?.node.token === record.token && holder?.stat.ephemeralOwner === session.id
 }
 
 function createHeldLock(
   { session, clock, run }: ZookeeperLockOptions,
-  node: LockRecord,
+  lockRecord: LockRecord,
   { token, version }: FencingTokenCounter,
 ): HeldLock {
-  const stillDriver: MultiOp = { check: lockZnodePaths.token, version }
+  const tokenVersionCheck: MultiOp = { check: lockZnodePaths.token, version }
   const guard: readonly MultiOp[] = [
-    stillDriver,
+    tokenVersionCheck,
     { check: lockZnodePaths.claim, version: anyVersion },
     { check: lockZnodePaths.holder, version: anyVersion },
   ]
   const { hold, stop } = keepZookeeperLockAlive({ session, clock, run, token, guard })
 
   /** Applies the changes only if we are still the driver. Safe to repeat after a lost connection. */
-  const asDriver = async (changes: readonly MultiOp[], isDone: (state: LockState) => boolean): Promise<void> => {
+  const asDriver = async (operations: readonly MultiOp[], isDone: (lockState: LockState) => boolean): Promise<void> => {
     for (;;) {
       try {
-        return await session.multi([stillDriver, ...changes])
+        return await session.multi([tokenVersionCheck, ...operations])
       } catch (error) {
         if (error instanceof ZookeeperConnectionLostError && !hold.lossSignal.aborted) {
-          const state = await readLockState(session).catch(ignoreConnectionLost)
-          if (state && isDone(state)) return
+          const lockState = await readLockState(session).catch(ignoreConnectionLost)
+          if (lockState && isDone(lockState)) return
           continue
         }
         if (hold.lossSignal.aborted) throw hold.lossSignal.reason
@@ -189,18 +189,18 @@ function createHeldLock(
     data: encodeLockRecord(record),
     version: anyVersion,
   })
-  const removeHolder: MultiOp = { remove: lockZnodePaths.holder, version: anyVersion }
+  const holderRemoval: MultiOp = { remove: lockZnodePaths.holder, version: anyVersion }
 
   return {
     hold,
     async leave() {
-      const next: LockRecord = { ...node, state: 'paused' }
-      await asDriver([write(next), removeHolder], ({ claim, holder }) => claim?.node.state === 'paused' && !holder)
+      const next: LockRecord = { ...lockRecord, state: 'paused' }
+      await asDriver([write(next), holderRemoval], ({ claim, holder }) => claim?.node.state === 'paused' && !holder)
       stop()
     },
     async release() {
       await asDriver(
-        [{ remove: lockZnodePaths.claim, version: anyVersion }, removeHolder],
+        [{ remove: lockZnodePaths.claim, version: anyVersion }, holderRemoval],
         ({ claim }) => claim === undefined || claim.node.token !== token,
       )
       stop()

@@ -22,9 +22,9 @@ export const scaleAppHandler: ActionHandler<'scale-app'> = {
   async probe({ id, instances, was }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
     const liveApp = await fetchCurrentDefinition(marathon, 'app', id)
-    const underWay = await findDeploymentsAffecting(marathon, 'app', id)
+    const deploymentIds = await findDeploymentsAffecting(marathon, 'app', id)
     if (!liveApp) return { unclear: `${id} is not there any more` }
-    if (getInstanceCount('app', liveApp) === instances) return underWay.length > 0 ? 'under-way' : 'in-place'
+    if (getInstanceCount('app', liveApp) === instances) return deploymentIds.length > 0 ? 'under-way' : 'in-place'
     if (was !== null && getDefinitionVersion(liveApp) !== was)
       return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(liveApp)) }
     return 'absent'
@@ -56,7 +56,7 @@ export const rollBackAppVersionHandler: ActionHandler<'return-to-version'> = {
     const { marathon, isThere, underWay } = await readState(action, ctx)
     if (!isThere && underWay.length > 0) {
       // Roll back the abandoned deployment first: Marathon refuses a new one until it ends.
-      for (const deployment of underWay) await rollBackDeployment(marathon, deployment)
+      for (const deploymentId of underWay) await rollBackDeployment(marathon, deploymentId)
       await waitForAppDeployments(ctx, action, stepContext)
     }
     if (!(await readState(action, ctx)).isThere)
@@ -72,23 +72,23 @@ async function readState({ id, version }: ActionOf<'return-to-version'>, ctx: Cl
   const liveApp = await fetchCurrentDefinition(marathon, 'app', id)
   const underWay = await findDeploymentsAffecting(marathon, 'app', id)
   if (!liveApp) throw new OperationError(`${id} is not there any more`)
-  const isThere =
+  const isAtVersion =
     getDefinitionVersion(liveApp) === version ||
     diffDefinitionFields('app', await fetchDefinitionAtVersion(marathon, id, version), liveApp).length === 0
-  return { marathon, isThere, underWay }
+  return { marathon, isThere: isAtVersion, underWay }
 }
 
 export const removeAppHandler: ActionHandler<'remove-app'> = {
   async probe({ kind, id, was }, ctx) {
     const { marathon } = await findMarathonLeader(ctx)
     const liveApp = await fetchCurrentDefinition(marathon, kind, id)
-    const underWay = await findDeploymentsAffecting(marathon, kind, id)
-    if (!liveApp) return underWay.length > 0 ? 'under-way' : 'in-place'
-    const isExpected =
+    const deploymentIds = await findDeploymentsAffecting(marathon, kind, id)
+    if (!liveApp) return deploymentIds.length > 0 ? 'under-way' : 'in-place'
+    const matchesPlan =
       was === null
         ? getAppLabel(liveApp, blueGreenReplacedVersionLabel) !== undefined
         : getDefinitionVersion(liveApp) === was
-    if (isExpected) return 'absent'
+    if (matchesPlan) return 'absent'
     return { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(liveApp)) }
   },
 
@@ -96,8 +96,8 @@ export const removeAppHandler: ActionHandler<'remove-app'> = {
     const { kind, id } = action
     const { marathon } = await findMarathonLeader(ctx)
     if (await fetchCurrentDefinition(marathon, kind, id)) {
-      const deployment = await deleteAppOrPod(marathon, kind, id)
-      stepContext.log(`deployment ${deployment}`)
+      const deploymentId = await deleteAppOrPod(marathon, kind, id)
+      stepContext.log(`deployment ${deploymentId}`)
     }
     await waitForAppDeployments(ctx, action, stepContext)
     if (await fetchCurrentDefinition(marathon, kind, id))

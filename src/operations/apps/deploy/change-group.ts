@@ -42,8 +42,8 @@ export const removeGroupHandler: ActionHandler<'remove-group'> = {
     const liveGroup = await fetchGroup(marathon, id, 'whole')
     // Check again that the group is empty, even if the operator resolved the step: Marathon would delete the apps with
     // their group.
-    const reason = liveGroup && describeIfNotEmpty(liveGroup)
-    if (reason) throw new OperationError(reason)
+    const notEmptyMessage = liveGroup && describeIfNotEmpty(liveGroup)
+    if (notEmptyMessage) throw new OperationError(notEmptyMessage)
     if (liveGroup) await deleteGroup(marathon, id)
     return `the group ${id} is deleted`
   },

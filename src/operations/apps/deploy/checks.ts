@@ -40,15 +40,15 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
   const [newTasks, oldTasks, ...balancerTasks] = await Promise.all([
     fetchRunningTasks(marathon, app),
     drained === null ? [] : fetchRunningTasks(marathon, drained),
-    ...balancers.map(id => fetchRunningTasks(marathon, id)),
+    ...balancers.map(balancerId => fetchRunningTasks(marathon, balancerId)),
   ])
-  const results = await Promise.all(
+  const trafficReports = await Promise.all(
     (await findBalancerServices(ctx, balancerTasks.flat())).map(balancer => readTraffic(balancer, newTasks, oldTasks)),
   )
-  const servingResults = results.filter(({ knows }) => knows)
+  const servingReports = trafficReports.filter(({ knows }) => knows)
   const wanted = `${instances} of ${app} get traffic${drained === null ? '' : `, nothing is left on ${drained}`}`
-  if (servingResults.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
-  const problems = servingResults.flatMap(({ says, up, inUse, connections, hasOld }) => [
+  if (servingReports.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
+  const problems = servingReports.flatMap(({ says, up, inUse, connections, hasOld }) => [
     ...(up < instances ? [`${says} sends traffic to ${up} of ${app}`] : []),
     ...(inUse > 0 ? [`${says} still sends traffic to ${inUse} of ${drained}`] : []),
     ...(inUse === 0 && connections > 0 ? [`${says} has ${connections} connections to ${drained}`] : []),
@@ -62,26 +62,26 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
  * Returns a client for each Marathon-LB task.
  * @throws Error if a task runs on an agent that Mesos does not list
  */
-async function findBalancerServices(ctx: ClusterContext, tasks: Tasks): Promise<readonly HttpService[]> {
+async function findBalancerServices(ctx: ClusterContext, balancerTasks: Tasks): Promise<readonly HttpService[]> {
   const agents = await discoverAgents(ctx)
-  return tasks.map(({ agent, host }) => {
-    const match = agents.find(({ id }) => id === agent)
-    if (!match) throw new OperationError(`the agent of the Marathon-LB on ${host} is not registered`)
-    return createNodeServiceHttpClient(ctx, match.name, 'balancer')
+  return balancerTasks.map(({ agent, host }) => {
+    const hostingAgent = agents.find(({ id }) => id === agent)
+    if (!hostingAgent) throw new OperationError(`the agent of the Marathon-LB on ${host} is not registered`)
+    return createNodeServiceHttpClient(ctx, hostingAgent.name, 'balancer')
   })
 }
 
 async function readTraffic(balancer: HttpService, newTasks: Tasks, oldTasks: Tasks) {
-  const [servers, hasOld] = await Promise.all([fetchHaproxyServers(balancer), hasOldHaproxyProcess(balancer)])
-  const serversOf = (tasks: Tasks) =>
-    tasks.map(task => findTaskServers(servers, task)).filter(taskServers => taskServers.length > 0)
-  const oldServers = serversOf(oldTasks).flat()
+  const [haproxyServers, hasOld] = await Promise.all([fetchHaproxyServers(balancer), hasOldHaproxyProcess(balancer)])
+  const listServersPerTask = (tasks: Tasks) =>
+    tasks.map(task => findTaskServers(haproxyServers, task)).filter(taskServers => taskServers.length > 0)
+  const oldServers = listServersPerTask(oldTasks).flat()
   return {
     says: balancer.label,
     hasOld,
     /** True if this Marathon-LB serves either app. Each one serves only the app groups that it was started for. */
-    knows: serversOf(newTasks).length + oldServers.length > 0,
-    up: serversOf(newTasks).filter(taskServers => taskServers.every(({ state }) => state === 'up')).length,
+    knows: listServersPerTask(newTasks).length + oldServers.length > 0,
+    up: listServersPerTask(newTasks).filter(taskServers => taskServers.every(({ state }) => state === 'up')).length,
     inUse: oldServers.filter(({ state }) => state !== 'out').length,
     connections: oldServers.reduce((sum, { connections }) => sum + connections, 0),
   }

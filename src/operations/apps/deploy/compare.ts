@@ -34,12 +34,12 @@ import { getDefinitionVersion } from './put-app.ts'
 export function compareApps(
   desiredApps: readonly AppOrPod[],
   liveApps: readonly AppOrPod[],
-  settings: MarathonSettings,
+  marathonSettings: MarathonSettings,
 ): readonly ComparedApp[] {
-  const liveById = new Map(liveApps.map(app => [app.id, app]))
+  const liveById = new Map(liveApps.map(liveApp => [liveApp.id, liveApp]))
   const wantedIds = new Set(desiredApps.map(({ id }) => id))
   return [
-    ...desiredApps.map(app => compare(app, liveById.get(app.id), settings)),
+    ...desiredApps.map(desiredApp => compare(desiredApp, liveById.get(desiredApp.id), marathonSettings)),
     ...liveApps.filter(({ id }) => !wantedIds.has(id)).map(toSurplus),
   ]
 }
@@ -47,25 +47,25 @@ export function compareApps(
 function compare(
   { kind, id, definition, dependsOn }: AppOrPod,
   liveApp: AppOrPod | undefined,
-  settings: MarathonSettings,
+  marathonSettings: MarathonSettings,
 ): ComparedApp {
-  const app = {
+  const baseComparison = {
     kind,
     id,
     dependsOn,
     instancesThen: getInstanceCount(kind, definition),
-    needs: listAppPrerequisites(definition, settings, !liveApp),
+    needs: listAppPrerequisites(definition, marathonSettings, !liveApp),
   }
-  if (!liveApp) return { ...app, status: 'missing', fields: [], version: null, instancesNow: 0 }
+  if (!liveApp) return { ...baseComparison, status: 'missing', fields: [], version: null, instancesNow: 0 }
   if (liveApp.kind !== kind)
     throw refusedError(
       `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${liveApp.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
       `remove or rename the ${liveApp.kind}, then make a new plan`,
     )
-  const fields = diffDefinitionFields(kind, definition, liveApp.definition, settings)
+  const fields = diffDefinitionFields(kind, definition, liveApp.definition, marathonSettings)
   const status = fields.length === 0 ? 'same' : 'differs'
   return {
-    ...app,
+    ...baseComparison,
     status,
     fields,
     version: getDefinitionVersion(liveApp.definition),
@@ -94,35 +94,35 @@ export function planGroupChanges(
 ): GroupChangesAroundDeployment {
   const current = new Map(live.groups.map(group => [group.id, group]))
   const neededIds = new Set(desiredState.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
-  const statedGroups = new Map(desiredState.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
-  const mayChange = (id: string) =>
+  const desiredGroupsById = new Map(desiredState.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
+  const mayChangeGroup = (id: string) =>
     current.has(id) ? mode !== 'merge' && isWithinGroup(id, scope) : neededIds.has(id) || isWithinGroup(id, scope)
-  const withOtherRoles = findGroupsGettingDefaultRole(desiredState, live)
+  const defaultRoleGroupIds = findGroupsGettingDefaultRole(desiredState, live)
   const before: MarathonGroupChange[] = []
   const after: MarathonGroupChange[] = []
-  for (const id of [...new Set([...neededIds, ...statedGroups.keys()])].filter(mayChange).toSorted()) {
+  for (const id of [...new Set([...neededIds, ...desiredGroupsById.keys()])].filter(mayChangeGroup).toSorted()) {
     const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
-    const goal: GroupSettings = { ...statedGroups.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
+    const goal: GroupSettings = { ...desiredGroupsById.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
     const isNew = !current.has(id)
     const now = current.get(id) ?? { id, dependencies: [], enforceRole: hasRole && live.settings.newGroupsEnforceRole }
     // Turn `enforceRole` off while the apps are deployed, if one needs another role: apps that predate the setting keep
     // their role, but can only be created with it while the setting is off.
-    const relaxesRole = hasRole && withOtherRoles.has(id) && (isNew || goal.enforceRole !== undefined)
-    const interimEnforce = relaxesRole ? false : (goal.enforceRole ?? now.enforceRole)
-    if (interimEnforce !== now.enforceRole || (isNew && !neededIds.has(id)))
-      before.push({ id, isNew, ...(hasRole ? { enforceRole: interimEnforce === true } : {}) })
+    const relaxesRole = hasRole && defaultRoleGroupIds.has(id) && (isNew || goal.enforceRole !== undefined)
+    const interimEnforceRole = relaxesRole ? false : (goal.enforceRole ?? now.enforceRole)
+    if (interimEnforceRole !== now.enforceRole || (isNew && !neededIds.has(id)))
+      before.push({ id, isNew, ...(hasRole ? { enforceRole: interimEnforceRole === true } : {}) })
     // Set dependencies last: combined with those of the old apps, they could form a cycle.
-    const fields = diffGroupSettings(goal, { ...now, enforceRole: interimEnforce })
-    if (fields.length > 0)
+    const changedFields = diffGroupSettings(goal, { ...now, enforceRole: interimEnforceRole })
+    if (changedFields.length > 0)
       after.push({
         id,
         isNew: false,
-        ...(fields.includes('enforceRole') ? { enforceRole: true } : {}),
-        ...(fields.includes('dependencies') ? { dependencies: goal.dependencies ?? [] } : {}),
+        ...(changedFields.includes('enforceRole') ? { enforceRole: true } : {}),
+        ...(changedFields.includes('dependencies') ? { dependencies: goal.dependencies ?? [] } : {}),
       })
   }
   const isSurplus = (id: string) =>
-    mode === 'mirror' && id !== '/' && isWithinGroup(id, scope) && !statedGroups.has(id) && !neededIds.has(id)
+    mode === 'mirror' && id !== '/' && isWithinGroup(id, scope) && !desiredGroupsById.has(id) && !neededIds.has(id)
   return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(getParentGroupId(id))) }
 }
 
@@ -132,8 +132,8 @@ function findGroupsGettingDefaultRole(
   liveState: MarathonAppsGroupsAndSettings,
 ): ReadonlySet<string> {
   const { role } = liveState.settings
-  const haveIt = new Set(liveState.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
-  const getIt = apps.filter(({ id, definition }) => definition.role === role && !haveIt.has(id))
+  const idsWithRole = new Set(liveState.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
+  const getIt = apps.filter(({ id, definition }) => definition.role === role && !idsWithRole.has(id))
   return new Set(getIt.flatMap(({ id }) => getAncestorGroupIds(id).slice(0, 1)).filter(topId => topId !== `/${role}`))
 }
 

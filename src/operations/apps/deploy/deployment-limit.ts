@@ -23,7 +23,7 @@ export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly
   ...handler,
   async perform(action, ctx, stepContext) {
     const startedAtMs = performance.now()
-    let lastState = ''
+    let lastLimitMessage = ''
     for (;;) {
       try {
         return await handler.perform(action, ctx, stepContext)
@@ -32,8 +32,8 @@ export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly
       }
       const { state, suggestion } = await describeDeploymentLimit((await findMarathonLeader(ctx)).marathon)
       if (performance.now() - startedAtMs > action.within * 1000) throw new OperationError(`${state}. ${suggestion}`)
-      if (state !== lastState) stepContext.log(state)
-      lastState = state
+      if (state !== lastLimitMessage) stepContext.log(state)
+      lastLimitMessage = state
       await wait(pollIntervalMs, undefined, { signal: stepContext.signal })
       const probeResult = await handler.probe(action, ctx, stepContext)
       if (typeof probeResult === 'object') throw new OperationError(probeResult.unclear)
@@ -43,11 +43,11 @@ export const retryOnDeploymentLimit = <A extends { readonly do: string; readonly
 
 async function describeDeploymentLimit(marathon: HttpService) {
   const deployments = await fetchDeployments(marathon)
-  const waiting = await findWaitingDeployments(marathon, deployments)
-  const reasons = formatDeploymentWaitReasons(waiting)
+  const waitingDeployments = await findWaitingDeployments(marathon, deployments)
+  const waitReasonsText = formatDeploymentWaitReasons(waitingDeployments)
   return {
-    state: `Marathon runs ${deployments.length} deployments and allows no more${reasons}`,
+    state: `Marathon runs ${deployments.length} deployments and allows no more${waitReasonsText}`,
     // Suggest --stop, because at its limit Marathon refuses rollbacks too.
-    suggestion: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${shellQuoteIfNeeded((waiting[0] ?? deployments[0])?.id ?? 'ID')}\``,
+    suggestion: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${shellQuoteIfNeeded((waitingDeployments[0] ?? deployments[0])?.id ?? 'ID')}\``,
   }
 }

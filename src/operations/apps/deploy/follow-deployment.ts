@@ -22,10 +22,10 @@ export class DeploymentStalledError extends OperationError {
   readonly saw: string
   readonly deployments: readonly string[]
 
-  constructor(message: string, deployments: readonly string[]) {
+  constructor(message: string, deploymentIds: readonly string[]) {
     super(`${message}. It continues, and \`dcosctl run resume\` waits for it`)
     this.saw = message
-    this.deployments = deployments
+    this.deployments = deploymentIds
   }
 }
 
@@ -40,42 +40,42 @@ export async function waitForAppDeployments(
 ): Promise<void> {
   const { kind, id, within } = app
   const startedAtMs = performance.now()
-  let lastLogged = ''
-  const emit = (text: string) => {
-    if (text !== lastLogged) log(text)
-    lastLogged = text
+  let lastLoggedText = ''
+  const logIfChanged = (statusText: string) => {
+    if (statusText !== lastLoggedText) log(statusText)
+    lastLoggedText = statusText
   }
   for (;;) {
     signal.throwIfAborted()
-    let underWay: readonly string[]
+    let deploymentIds: readonly string[]
     try {
       const { marathon } = await findMarathonLeader(ctx)
-      underWay = await findDeploymentsAffecting(marathon, kind, id)
-      if (underWay.length === 0) return
-      const progress = await describeDeploymentProgress(marathon, kind, id)
-      if (progress !== undefined) emit(`${id}: ${progress}`)
+      deploymentIds = await findDeploymentsAffecting(marathon, kind, id)
+      if (deploymentIds.length === 0) return
+      const progressText = await describeDeploymentProgress(marathon, kind, id)
+      if (progressText !== undefined) logIfChanged(`${id}: ${progressText}`)
     } catch (error) {
-      underWay = []
-      emit(`${id}: ${errorMessage(error)}`)
+      deploymentIds = []
+      logIfChanged(`${id}: ${errorMessage(error)}`)
     }
     if (performance.now() - startedAtMs > within * 1000) {
-      const reasons = await getWaitReasons(ctx, underWay).catch(() => [])
-      throw timeoutError(app, underWay, [lastLogged, ...reasons].join('; '))
+      const waitReasons = await getWaitReasons(ctx, deploymentIds).catch(() => [])
+      throw timeoutError(app, deploymentIds, [lastLoggedText, ...waitReasons].join('; '))
     }
     await wait(pollIntervalMs, undefined, { signal })
   }
 }
 
-async function getWaitReasons(ctx: ClusterContext, ids: readonly string[]): Promise<readonly string[]> {
+async function getWaitReasons(ctx: ClusterContext, deploymentIds: readonly string[]): Promise<readonly string[]> {
   const { marathon } = await findMarathonLeader(ctx)
-  const deployments = (await fetchDeployments(marathon)).filter(({ id }) => ids.includes(id))
+  const deployments = (await fetchDeployments(marathon)).filter(({ id }) => deploymentIds.includes(id))
   return (await findWaitingDeployments(marathon, deployments)).map(({ reason }) => reason)
 }
 
-const timeoutError = ({ id, within }: OneApp, underWay: readonly string[], lastState: string): Error =>
-  underWay.length > 0
+const timeoutError = ({ id, within }: OneApp, deploymentIds: readonly string[], lastStatusText: string): Error =>
+  deploymentIds.length > 0
     ? new DeploymentStalledError(
-        `the deployment ${underWay.join(', ')} of ${id} has not ended within ${formatTimeLimit(within)} (${lastState})`,
-        underWay,
+        `the deployment ${deploymentIds.join(', ')} of ${id} has not ended within ${formatTimeLimit(within)} (${lastStatusText})`,
+        deploymentIds,
       )
-    : new OperationError(`can't find out how the deployment of ${id} ended: ${lastState}`)
+    : new OperationError(`can't find out how the deployment of ${id} ended: ${lastStatusText}`)

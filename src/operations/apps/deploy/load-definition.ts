@@ -44,15 +44,15 @@ export async function loadDesiredApp(
 ): Promise<AppOrPod> {
   if ('package' in source)
     return { kind, id, definition: await renderAppFromPlannedPackage(ctx, source, id), dependsOn: [] }
-  const apps =
+  const sourceApps =
     'file' in source ? await readAppsFromFile(source) : listAppsAndPods(await readBackedUpRootGroup(ctx, source))
-  const app = apps.find(candidate => candidate.kind === kind && candidate.id === id)
+  const app = sourceApps.find(sourceApp => sourceApp.kind === kind && sourceApp.id === id)
   if (app) return app
   throw new OperationError(`${describeSource(source)} has no ${kind} ${id}`)
 }
 
-export const readBackedUpRootGroup = async (ctx: ClusterContext, source: PinnedBackupObject) =>
-  marathonGroupSchema.parse(await readBackupJson(ctx, source))
+export const readBackedUpRootGroup = async (ctx: ClusterContext, backupObject: PinnedBackupObject) =>
+  marathonGroupSchema.parse(await readBackupJson(ctx, backupObject))
 
 const describeSource = (source: Exclude<AppDefinitionSource, CosmosPackageSource>): string =>
   'file' in source ? source.file : `${source.object} of ${source.backup}`
@@ -70,24 +70,24 @@ async function readAppsFromFile({ file, sha256: expectedHash }: Extract<AppDefin
  * Returns a file's apps and groups in the same form as those read from Marathon.
  * @throws DcosctlError USAGE for an id that Marathon would refuse
  */
-export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups {
-  const definitions = findAppDefinitions(new DefinitionValueWithPath(value))
-  const groupDefinitions = findGroupDefinitions(new DefinitionValueWithPath(value))
-  const invalidEntry = [...definitions, ...groupDefinitions].find(
+export function parseAppsAndGroups(parsedDocument: unknown, filePath: string): AppsAndGroups {
+  const appDefinitions = findAppDefinitions(new DefinitionValueWithPath(parsedDocument))
+  const groupDefinitions = findGroupDefinitions(new DefinitionValueWithPath(parsedDocument))
+  const badIdDefinition = [...appDefinitions, ...groupDefinitions].find(
     ({ kind, id }) => !appIdSchema.safeParse(id).success || (id === '/' && kind !== 'group'),
   )
-  const suggestion = suggest`see all mistakes:  dcosctl apps lint ${file}`
-  if (invalidEntry)
+  const lintSuggestion = suggest`see all mistakes:  dcosctl apps lint ${filePath}`
+  if (badIdDefinition)
     throw usageError(
-      `The id of ${invalidEntry.kind === 'app' ? 'an' : 'a'} ${invalidEntry.kind} in ${file} is ${JSON.stringify(invalidEntry.top.at('id').value) ?? 'missing'}.`,
-      suggestion,
+      `The id of ${badIdDefinition.kind === 'app' ? 'an' : 'a'} ${badIdDefinition.kind} in ${filePath} is ${JSON.stringify(badIdDefinition.top.at('id').value) ?? 'missing'}.`,
+      lintSuggestion,
     )
   const groups = groupDefinitions.map(readGroupSettings)
   const stray = groups.find(({ dependencies = [] }) => dependencies.some(id => !appIdSchema.safeParse(id).success))
-  if (stray) throw usageError(`A dependency of ${stray.id} in ${file} is no id.`)
-  const apps = definitions.map(definition => {
+  if (stray) throw usageError(`A dependency of ${stray.id} in ${filePath} is no id.`)
+  const apps = appDefinitions.map(definition => {
     const { data } = appDefinitionSchema.safeParse(toDefinitionWithAbsoluteIds(definition))
-    if (!data) throw usageError(`${definition.id} in ${file} has a value that JSON does not know.`, suggestion)
+    if (!data) throw usageError(`${definition.id} in ${filePath} has a value that JSON does not know.`, lintSuggestion)
     return { kind: definition.kind, id: definition.id, definition: data }
   })
   return { apps: addOwnAndInheritedDependencies(apps, groups), groups }
@@ -98,8 +98,8 @@ export function parseAppsAndGroups(value: unknown, file: string): AppsAndGroups 
  * @throws DcosctlError REFUSED
  */
 function readStoredOptions(app: AppDefinition): Secret {
-  const text = Buffer.from(getAppLabel(app, 'DCOS_PACKAGE_OPTIONS') ?? '', 'base64').toString()
-  if (isObject(tryParseJson(text))) return new Secret(text)
+  const optionsJson = Buffer.from(getAppLabel(app, 'DCOS_PACKAGE_OPTIONS') ?? '', 'base64').toString()
+  if (isObject(tryParseJson(optionsJson))) return new Secret(optionsJson)
   throw refusedError(
     `${app.id} has no stored options. The package's defaults would replace your settings.`,
     suggest`give the JSON file that you installed it with, or one with {} if you used none:  --options FILE`,
@@ -111,29 +111,29 @@ function readStoredOptions(app: AppDefinition): Secret {
  * @throws DcosctlError USAGE, without quoting the file's contents
  */
 async function readOptionsFile(file: string): Promise<Secret> {
-  const text = await readValidTextFile(file, maxDefinitionFileBytes).catch(error => {
+  const optionsJson = await readValidTextFile(file, maxDefinitionFileBytes).catch(error => {
     throw usageError(`${file} can't be read: ${errorMessage(error)}.`)
   })
   if (!(await stat(file)).isFile()) throw usageError(`${file} must be a regular file: the run reads it again.`)
-  if (isObject(tryParseJson(text))) return new Secret(text)
+  if (isObject(tryParseJson(optionsJson))) return new Secret(optionsJson)
   throw usageError(`${file} is not a JSON object.`, 'write it as for `dcos package install --options`')
 }
 
-/** Renders the app for a package version. `file` is the absolute path of options that replace the stored ones. */
+/** Renders the app for a package version. `optionsPath` is the absolute path of options that replace the stored ones. */
 export async function renderAppFromPackage(
   ctx: ClusterContext,
-  app: AppDefinition,
+  liveApp: AppDefinition,
   { name, version }: CosmosPackageSource['package'],
-  file?: string,
+  optionsPath?: string,
 ): Promise<{ readonly definition: AppDefinition; readonly source: CosmosPackageSource; readonly options: Secret }> {
-  const options = file === undefined ? readStoredOptions(app) : await readOptionsFile(file)
-  const definition = await renderPackageApp(createCosmosClient(ctx), app.id, { name, version }, options)
+  const options = optionsPath === undefined ? readStoredOptions(liveApp) : await readOptionsFile(optionsPath)
+  const definition = await renderPackageApp(createCosmosClient(ctx), liveApp.id, { name, version }, options)
   const source = {
     package: { name, version },
     // Hash only the package definition, not the whole app: the template is public, so the app's digest would let people
     // guess passwords.
     sha256: sha256Hex(Buffer.from(getAppLabel(definition, 'DCOS_PACKAGE_DEFINITION') ?? '')),
-    options: file === undefined ? null : { file, sha256: sha256Hex(Buffer.from(options.reveal())) },
+    options: optionsPath === undefined ? null : { file: optionsPath, sha256: sha256Hex(Buffer.from(options.reveal())) },
   }
   return { definition, source, options }
 }
@@ -148,15 +148,15 @@ export const formatPackageNameAndVersion = ({ name, version }: CosmosPackageSour
 async function renderAppFromPlannedPackage(
   ctx: ClusterContext,
   planned: CosmosPackageSource,
-  id: string,
+  appId: string,
 ): Promise<AppDefinition> {
-  const app = await fetchCurrentDefinition((await findMarathonLeader(ctx)).marathon, 'app', id)
-  if (!app) throw new OperationError(`${id} is not there any more`)
-  const { definition, source } = await renderAppFromPackage(ctx, app, planned.package, planned.options?.file)
-  const changedText = 'was changed after the plan was made. Make a new plan'
+  const liveApp = await fetchCurrentDefinition((await findMarathonLeader(ctx)).marathon, 'app', appId)
+  if (!liveApp) throw new OperationError(`${appId} is not there any more`)
+  const { definition, source } = await renderAppFromPackage(ctx, liveApp, planned.package, planned.options?.file)
+  const stalePlanSuffix = 'was changed after the plan was made. Make a new plan'
   if (source.sha256 !== planned.sha256)
-    throw new OperationError(`the package ${formatPackageNameAndVersion(planned.package)} ${changedText}`)
+    throw new OperationError(`the package ${formatPackageNameAndVersion(planned.package)} ${stalePlanSuffix}`)
   if (source.options?.sha256 !== planned.options?.sha256)
-    throw new OperationError(`${planned.options?.file} ${changedText}`)
+    throw new OperationError(`${planned.options?.file} ${stalePlanSuffix}`)
   return definition
 }

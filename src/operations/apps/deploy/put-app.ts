@@ -38,11 +38,11 @@ export const putAppHandler: ActionHandler<'put-app'> = {
 
   async perform(action, ctx, stepContext) {
     const { kind, id } = action
-    let state = await readState(action, ctx)
-    if (isHalfDone(state.current, state.differs)) await waitForAppDeployments(ctx, action, stepContext)
-    else state = await deploy(action, ctx, stepContext)
-    if (isHalfDone(state.current, state.differs)) state = await deploy(action, ctx, stepContext)
-    const { wanted, differs } = state
+    let appState = await readState(action, ctx)
+    if (isHalfDone(appState.current, appState.differs)) await waitForAppDeployments(ctx, action, stepContext)
+    else appState = await deploy(action, ctx, stepContext)
+    if (isHalfDone(appState.current, appState.differs)) appState = await deploy(action, ctx, stepContext)
+    const { wanted, differs } = appState
     if (differs.length > 0)
       throw new OperationError(`${id} in Marathon differs from ${describeSource(action)}: ${differs.join(', ')}`)
     return `${id} matches ${describeSource(action)}, instances: ${getInstanceCount(kind, wanted)}`
@@ -73,10 +73,10 @@ async function buildDefinitionToSend(
   marathon: HttpService,
   desiredApp: AppDefinition,
 ): Promise<AppDefinition> {
-  const submittable = toSubmittableDefinition(desiredApp)
+  const definition = toSubmittableDefinition(desiredApp)
   return after === undefined
-    ? submittable
-    : labelAsNewerForMarathonLb(submittable, await fetchCurrentDefinition(marathon, 'app', after), new Date())
+    ? definition
+    : labelAsNewerForMarathonLb(definition, await fetchCurrentDefinition(marathon, 'app', after), new Date())
 }
 
 const describeSource = ({ source }: PutApp): string =>

@@ -13,8 +13,8 @@ import { getServicePorts } from '../../../clients/marathon/rules/networks.ts'
 /** The label on the temporary new-version app. Its value is the version of the old app that it replaces. */
 export const blueGreenReplacedVersionLabel = 'DCOSCTL_REPLACES'
 
-export function getAppLabel({ labels }: AppDefinition, name: string): string | undefined {
-  const value = isObject(labels) ? labels[name] : undefined
+export function getAppLabel({ labels }: AppDefinition, labelKey: string): string | undefined {
+  const value = isObject(labels) ? labels[labelKey] : undefined
   return typeof value === 'string' ? value : undefined
 }
 
@@ -53,9 +53,9 @@ export function buildTemporaryBlueGreenDefinition(
   { id, instances, oldVersion }: TemporaryBlueGreenApp,
 ): AppDefinition {
   const { portDefinitions, container, ...otherFields } = desiredApp
-  const portLabels = getServicePorts(normalizeDefinition('app', liveApp)).map(({ number: port }, index) => [
+  const portLabels = getServicePorts(normalizeDefinition('app', liveApp)).map(({ number: servicePort }, index) => [
     `HAPROXY_${index}_PORT`,
-    String(port),
+    String(servicePort),
   ])
   const labels = {
     ...Object.fromEntries(portLabels),
@@ -68,7 +68,7 @@ export function buildTemporaryBlueGreenDefinition(
     instances,
     labels,
     ...(Array.isArray(portDefinitions)
-      ? { portDefinitions: portDefinitions.map(entry => withAutoPort(entry, 'port')) }
+      ? { portDefinitions: portDefinitions.map(portDefinition => withAutoPort(portDefinition, 'port')) }
       : {}),
     ...(container === undefined ? {} : { container: withFreePorts(container) }),
   }
@@ -80,8 +80,8 @@ const withFreePorts = (container: Json): Json =>
     : container
 
 /** Sets the port to 0, which lets Marathon choose one. */
-const withAutoPort = (definition: Json, field: 'port' | 'servicePort'): Json =>
-  isObject(definition) ? { ...definition, [field]: 0 } : definition
+const withAutoPort = (portEntry: Json, portField: 'port' | 'servicePort'): Json =>
+  isObject(portEntry) ? { ...portEntry, [portField]: 0 } : portEntry
 
 const groupLabel = 'HAPROXY_DEPLOYMENT_GROUP'
 
@@ -121,15 +121,15 @@ export function findBlueGreenObstacle(
 
 /** True if the app has the label `HAPROXY_GROUP`, or a per-port one such as `HAPROXY_0_GROUP`. */
 const isServed = ({ labels }: AppDefinition): boolean =>
-  isObject(labels) && Object.keys(labels).some(name => /^HAPROXY_(\d+_)?GROUP$/.test(name))
+  isObject(labels) && Object.keys(labels).some(labelKey => /^HAPROXY_(\d+_)?GROUP$/.test(labelKey))
 
 const asObjectList = (list: unknown): readonly Readonly<Record<string, unknown>>[] =>
   Array.isArray(list) ? list.filter(isObject) : []
 
 const isFixed = (port: unknown): boolean => typeof port === 'number' && port !== 0
 
-const hasFixedPort = (definitions: Json | undefined): boolean =>
-  asObjectList(definitions).some(({ port }) => isFixed(port))
+const hasFixedPort = (portDefinitions: Json | undefined): boolean =>
+  asObjectList(portDefinitions).some(({ port }) => isFixed(port))
 
 /** Returns the ids of Marathon-LB apps, recognized by their package label or their image. */
 export const findMarathonLbApps = (apps: readonly AppOrPod[]): readonly string[] =>

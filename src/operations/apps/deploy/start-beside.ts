@@ -41,8 +41,8 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
     await waitForAppDeployments(ctx, action, stepContext).catch(error =>
       rollBackStalledDeploymentAndThrow(deploymentId, ctx, error),
     )
-    const { current: liveApp } = await readState(action, ctx)
-    if (!liveApp) throw new OperationError(`${id} is not there: its deployment was rolled back`)
+    const { current: startedApp } = await readState(action, ctx)
+    if (!startedApp) throw new OperationError(`${id} is not there: its deployment was rolled back`)
     return `${id} runs beside ${beside}`
   },
 }
@@ -57,7 +57,7 @@ async function readState({ id, beside, instances, was, source }: ActionOf<'start
     fetchMarathonSettingsForApp(marathon, id),
   ])
   if (!old) throw new OperationError(`${beside} is not there any more`)
-  const normalized = normalizeDefinition('app', definition, settings)
-  const desiredSpec = buildTemporaryBlueGreenDefinition(normalized, old, { id, instances, oldVersion: was })
+  const normalizedSpec = normalizeDefinition('app', definition, settings)
+  const desiredSpec = buildTemporaryBlueGreenDefinition(normalizedSpec, old, { id, instances, oldVersion: was })
   return { marathon, settings, old, current, underWay, wanted: desiredSpec }
 }

@@ -44,7 +44,7 @@ type Result = Pick<LintResult, 'findings' | 'workloads'>
 
 const merge = (results: readonly Result[]): Result => ({
   findings: results.flatMap(({ findings }) => findings),
-  workloads: results.reduce((sum, { workloads }) => sum + workloads, 0),
+  workloads: results.reduce((workloadCount, { workloads }) => workloadCount + workloads, 0),
 })
 
 interface Options {
@@ -68,15 +68,15 @@ export async function lintAppFiles(
       'dcosctl apps lint FILE',
       suggest`or check what runs:  dcosctl apps lint --live`,
     )
-  const results: Result[] = []
+  const fileResults: Result[] = []
   for await (const source of readLintSources(paths, await readLintExceptions(exceptions))) {
-    if ('says' in source) results.push(reportUnparsableFile(source))
-    else if (isEmptyDefinitionFile(source)) results.push(reportEmptyFile(source.file))
-    else results.push(lintDefinitions(fix ? await fixFile(source) : source, source.exceptions, cluster))
+    if ('says' in source) fileResults.push(reportUnparsableFile(source))
+    else if (isEmptyDefinitionFile(source)) fileResults.push(reportEmptyFile(source.file))
+    else fileResults.push(lintDefinitions(fix ? await fixFile(source) : source, source.exceptions, cluster))
   }
-  const result = merge(results)
-  const emptyFiles = result.findings.filter(({ rule }) => rule === emptyFileRule.id).map(({ file }) => file)
-  if (result.workloads > 0 || result.findings.length > emptyFiles.length) return result
+  const mergedResult = merge(fileResults)
+  const emptyFiles = mergedResult.findings.filter(({ rule }) => rule === emptyFileRule.id).map(({ file }) => file)
+  if (mergedResult.workloads > 0 || mergedResult.findings.length > emptyFiles.length) return mergedResult
   throw noAppDefinitionsError(paths, emptyFiles)
 }
 
@@ -88,10 +88,10 @@ async function fixFile(source: LintSourceFile): Promise<LintSourceFile> {
   const { fixes } = lintDefinitions(source, source.exceptions)
   const fixedSource = fixes.length > 0 ? applyLintFixes(source, fixes) : undefined
   if (!fixedSource) return source
-  const file = await realpath(source.file)
-  const stats = await stat(file)
+  const realPath = await realpath(source.file)
+  const stats = await stat(realPath)
   if (!stats.isFile()) throw usageError(`${source.file} is not a file, so --fix can't correct it.`)
-  await writeFileAtomically(file, encodeText(fixedSource.text, fixedSource.encoding), stats.mode & 0o777)
+  await writeFileAtomically(realPath, encodeText(fixedSource.text, fixedSource.encoding), stats.mode & 0o777)
   return { ...source, ...fixedSource }
 }
 
@@ -119,13 +119,13 @@ export async function lintAgainstCluster(
 
 export function lintFindingsError(findings: readonly LintFinding[], minSeverity: Severity): DcosctlError | undefined {
   // Treat `depends-on-cluster` as a note: a valid definition must not fail in a CI that can't reach its cluster.
-  const failures = findings.filter(({ rule, severity }) =>
+  const failingFindings = findings.filter(({ rule, severity }) =>
     isSeverityAtLeast(rule === marathonValidationRules.cluster.id ? 'note' : severity, minSeverity),
   )
-  if (failures.length === 0) return undefined
-  const count = failures.length === 1 ? 'is 1 finding' : `are ${failures.length} findings`
+  if (failingFindings.length === 0) return undefined
+  const countText = failingFindings.length === 1 ? 'is 1 finding' : `are ${failingFindings.length} findings`
   return new DcosctlError('CHECK_FAILED', {
-    what: `There ${count} of severity ${minSeverity}${minSeverity === 'error' ? '' : ' or worse'}.`,
+    what: `There ${countText} of severity ${minSeverity}${minSeverity === 'error' ? '' : ' or worse'}.`,
   })
 }
 
@@ -133,12 +133,12 @@ export function lintFindingsError(findings: readonly LintFinding[], minSeverity:
 export function explainLintRule(id: string): LintRuleInfo {
   const matchingRule = allLintRules.find(rule => rule.id === id)
   if (matchingRule) return { id: matchingRule.id, severity: matchingRule.severity, why: matchingRule.why }
-  const ids = allLintRules.map(rule => rule.id)
-  const closestId = findClosestWord(id, ids)
+  const ruleIds = allLintRules.map(rule => rule.id)
+  const closestId = findClosestWord(id, ruleIds)
   throw usageError(
     `There is no rule ${id}.`,
     ...(closestId === undefined ? [] : [suggest`did you mean this?  dcosctl apps lint --explain ${closestId}`]),
-    `one of: ${ids.join(', ')}`,
+    `one of: ${ruleIds.join(', ')}`,
   )
 }
 
@@ -155,9 +155,9 @@ async function* readLintSources(
   baseExceptions: LintExceptions,
 ): AsyncGenerator<LintSourceFile | UnparsableFile> {
   for (const path of paths) {
-    const exceptionsFor = createExceptionsLookup(path)
+    const findExceptions = createExceptionsLookup(path)
     for await (const file of iterateDefinitionFiles([path])) {
-      const exceptions = mergeLintExceptions(baseExceptions, await exceptionsFor(dirname(file.file)))
+      const exceptions = mergeLintExceptions(baseExceptions, await findExceptions(dirname(file.file)))
       yield 'says' in file ? file : { ...file, exceptions }
     }
   }
@@ -169,17 +169,17 @@ async function* readLintSources(
  */
 function createExceptionsLookup(named: string): (folder: string) => Promise<LintExceptions> {
   const cache = new Map<string, LintExceptions>()
-  const find = async (folder: string): Promise<LintExceptions> => {
-    const cached = cache.get(folder)
-    if (cached) return cached
+  const findExceptions = async (folder: string): Promise<LintExceptions> => {
+    const cachedExceptions = cache.get(folder)
+    if (cachedExceptions) return cachedExceptions
     const ownExceptions = await readFolderExceptions(folder)
     // Stop at the path that the user named. The relative path is `..` if `named` is a file in this folder.
     const isTop = ['', '..'].includes(relative(named, folder))
-    const exceptions = isTop ? ownExceptions : mergeLintExceptions(ownExceptions, await find(dirname(folder)))
+    const exceptions = isTop ? ownExceptions : mergeLintExceptions(ownExceptions, await findExceptions(dirname(folder)))
     cache.set(folder, exceptions)
     return exceptions
   }
-  return find
+  return findExceptions
 }
 
 async function readFolderExceptions(folder: string): Promise<LintExceptions> {
@@ -197,11 +197,11 @@ const readLintExceptions = async (path: string | undefined): Promise<LintExcepti
   path === undefined ? noLintExceptions : parseLintExceptions((await readDefinitionText(path)).text, path)
 
 async function fetchLiveMarathonAndAgents(ctx: ClusterContext): Promise<LiveMarathonAndAgents> {
-  const [marathon, agents] = await Promise.all([
+  const [marathonState, agents] = await Promise.all([
     fetchLiveMarathonState(ctx),
     getMesosLeaderClient(ctx).then(fetchAgentCapacities),
   ])
-  return { ...marathon, agents }
+  return { ...marathonState, agents }
 }
 
 /** Returns a running app as it would appear in a file, without the fields that Marathon adds. */

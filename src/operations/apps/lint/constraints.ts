@@ -19,23 +19,23 @@ export function createConstraintFilter(
 ): (agent: AgentCapacity) => boolean {
   const { field, operator, value } = constraint
   if (!isKnownField(field) || [field, operator, value ?? ''].some(hasTemplatePlaceholder)) return () => true
-  const getValue = (agent: AgentCapacity) => getAgentHostnameOrAttribute(agent, field)
+  const getFieldValue = (agent: AgentCapacity) => getAgentHostnameOrAttribute(agent, field)
   switch (operator.toUpperCase()) {
     case 'LIKE':
     case 'UNLIKE': {
-      const matches = findMatchingValues(constraint, agents)
-      const isPossible = !hasConstraintRegexTimedOut(constraint, agents)
-      if (matches === undefined) return () => isPossible
+      const matchingValues = findMatchingValues(constraint, agents)
+      const hasNotTimedOut = !hasConstraintRegexTimedOut(constraint, agents)
+      if (matchingValues === undefined) return () => hasNotTimedOut
       const isLike = operator.toUpperCase() === 'LIKE'
-      return agent => matches.has(getValue(agent)) === isLike
+      return agent => matchingValues.has(getFieldValue(agent)) === isLike
     }
     case 'IS':
-      return agent => getValue(agent) === value
+      return agent => getFieldValue(agent) === value
     case 'CLUSTER':
       return agent =>
-        getValue(agent) !== undefined && (value === undefined || value === '' || getValue(agent) === value)
+        getFieldValue(agent) !== undefined && (value === undefined || value === '' || getFieldValue(agent) === value)
     default:
-      return agent => getValue(agent) !== undefined
+      return agent => getFieldValue(agent) !== undefined
   }
 }
 
@@ -53,15 +53,15 @@ function findMatchingValues(
   { field, value }: ConstraintWithoutLocation,
   agents: readonly AgentCapacity[],
 ): ReadonlySet<string | undefined> | undefined {
-  const names = agents.flatMap(agent => getAgentHostnameOrAttribute(agent, field) ?? [])
+  const agentValues = agents.flatMap(agent => getAgentHostnameOrAttribute(agent, field) ?? [])
   const pattern = compilePattern(value)
-  return pattern ? matchRegexWithTimeout(pattern, names, agents) : new Set(names)
+  return pattern ? matchRegexWithTimeout(pattern, agentValues, agents) : new Set(agentValues)
 }
 
-const compilePattern = (value: string | undefined): RegExp | undefined => {
-  if (value === undefined) return undefined
+const compilePattern = (regexText: string | undefined): RegExp | undefined => {
+  if (regexText === undefined) return undefined
   try {
-    return new RegExp(`^(?:${value})$`)
+    return new RegExp(`^(?:${regexText})$`)
   } catch {
     return undefined
   }
@@ -81,14 +81,14 @@ export function hasConstraintRegexTimedOut(
  */
 export function countDistinctValuesNeeded({ field, operator, value }: PlacementConstraint, instances: number): number {
   if (!isKnownField(field)) return 0
-  const number = Number.parseInt(value ?? '', 10)
+  const numericValue = Number.parseInt(value ?? '', 10)
   switch (operator.toUpperCase()) {
     case 'UNIQUE':
       return instances
     case 'MAX_PER':
-      return number > 0 ? Math.ceil(instances / number) : 1
+      return numericValue > 0 ? Math.ceil(instances / numericValue) : 1
     case 'GROUP_BY':
-      return number > 0 ? Math.min(instances, number) : 1
+      return numericValue > 0 ? Math.min(instances, numericValue) : 1
     default:
       return 1
   }
@@ -121,13 +121,13 @@ const hasPatternTimedOut = (pattern: RegExp, agents: Agents): boolean =>
 /** Returns the matching names, or undefined if this pattern timed out or too many others did. */
 export function matchRegexWithTimeout(
   pattern: RegExp,
-  names: readonly string[],
+  agentValues: readonly string[],
   agents: Agents,
 ): ReadonlySet<string> | undefined {
   const slow = slowPatternsByAgents.get(agents) ?? new Set()
   if (slow.has(pattern.source) || slow.size >= maxSlowPatterns) return undefined
   const found = new Set<string>()
-  Object.assign(job, { pattern, names: new Set(names), found })
+  Object.assign(job, { pattern, names: new Set(agentValues), found })
   try {
     script.runInContext(context, { timeout: matchTimeoutMs })
     return found

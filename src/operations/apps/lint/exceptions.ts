@@ -19,13 +19,13 @@ const exceptionsSchema = z.strictObject({
 })
 
 export interface LintExceptions {
-  allow(rule: string, app: string): boolean
+  allow(ruleId: string, appId: string): boolean
 }
 
 export const noLintExceptions: LintExceptions = { allow: () => false }
 
-export const mergeLintExceptions = (exceptions: LintExceptions, other: LintExceptions): LintExceptions => ({
-  allow: (rule, app) => exceptions.allow(rule, app) || other.allow(rule, app),
+export const mergeLintExceptions = (exceptions: LintExceptions, otherExceptions: LintExceptions): LintExceptions => ({
+  allow: (ruleId, appId) => exceptions.allow(ruleId, appId) || otherExceptions.allow(ruleId, appId),
 })
 
 /**
@@ -33,21 +33,21 @@ export const mergeLintExceptions = (exceptions: LintExceptions, other: LintExcep
  * @throws DcosctlError USAGE with the line of the first mistake
  */
 export function parseLintExceptions(text: string, path: string): LintExceptions {
-  const refuse = (line: number, message: string) =>
-    usageError(`${path} can't be used, line ${line}: ${message}`, `edit ${path}, then try again`)
-  const tooLarge = findYamlTooLargeProblem(text)
-  if (tooLarge !== undefined) throw refuse(1, tooLarge)
+  const refuse = (lineNumber: number, message: string) =>
+    usageError(`${path} can't be used, line ${lineNumber}: ${message}`, `edit ${path}, then try again`)
+  const sizeProblem = findYamlTooLargeProblem(text)
+  if (sizeProblem !== undefined) throw refuse(1, sizeProblem)
   const document = parseYamlWithLocations(text)
   if ('mistakes' in document) throw refuse(document.mistakes[0]?.line ?? 1, document.mistakes[0]?.says ?? 'it is empty')
   if (document.value === null) throw refuse(1, 'it is empty')
-  const parsed = exceptionsSchema.safeParse(document.value)
-  if (!parsed.success) {
-    const [issue] = parsed.error.issues
+  const schemaResult = exceptionsSchema.safeParse(document.value)
+  if (!schemaResult.success) {
+    const [issue] = schemaResult.error.issues
     throw refuse(document.lineOf(issue?.path ?? []), issue?.message ?? 'its structure is not as expected')
   }
-  const { exceptions } = parsed.data
+  const { exceptions } = schemaResult.data
   return {
-    allow: (rule, app) =>
-      exceptions.some(exception => exception.rule === rule && isWithinGroup(app, exception.app.replace(/\/$/, ''))),
+    allow: (ruleId, appId) =>
+      exceptions.some(exception => exception.rule === ruleId && isWithinGroup(appId, exception.app.replace(/\/$/, ''))),
   }
 }

@@ -24,13 +24,13 @@ export function applyLintFixes(source: DefinitionFile, fixes: readonly LintFix[]
       ...(value !== undefined && valueRange ? [{ range: valueRange, by: value }] : []),
     ]
   })
-  const parts: string[] = []
+  const textPieces: string[] = []
   let offset = 0
   for (const { range, by } of edits.toSorted((a, b) => a.range[0] - b.range[0])) {
-    parts.push(text.slice(offset, range[0]), JSON.stringify(by))
+    textPieces.push(text.slice(offset, range[0]), JSON.stringify(by))
     offset = range[1]
   }
-  const fixedText = [...parts, text.slice(offset)].join('')
+  const fixedText = [...textPieces, text.slice(offset)].join('')
   const document = parseDefinitions(file, fixedText)
   if ('mistakes' in document || !isDeepStrictEqual(deepCopy(document.value), withFixes(source.value, resolvedFixes)))
     return undefined
@@ -46,10 +46,10 @@ function getLiteralAt({ text, rangeOf }: DefinitionFile, path: ValuePath): strin
 /** Copies a value so that no parts are shared, as they are with YAML anchors. */
 const deepCopy = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 
-function withFixes(value: unknown, fixes: readonly LintFix[]): unknown {
-  const copy = deepCopy(value)
+function withFixes(documentValue: unknown, fixes: readonly LintFix[]): unknown {
+  const fixedCopy = deepCopy(documentValue)
   const above = (path: ValuePath) =>
-    Object(path.slice(0, -1).reduce<unknown>((node, key) => Reflect.get(Object(node), key), copy))
+    Object(path.slice(0, -1).reduce<unknown>((container, key) => Reflect.get(Object(container), key), fixedCopy))
   for (const fix of fixes) if (fix.value !== undefined) Reflect.set(above(fix.path), fix.path.at(-1) ?? '', fix.value)
   // Rename fields last, because the paths of the values use the old names.
   for (const { path, name } of fixes) {
@@ -58,5 +58,5 @@ function withFixes(value: unknown, fixes: readonly LintFix[]): unknown {
     Reflect.set(parent, name, Reflect.get(parent, oldName))
     Reflect.deleteProperty(parent, oldName)
   }
-  return copy
+  return fixedCopy
 }

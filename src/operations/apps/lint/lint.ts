@@ -75,15 +75,15 @@ export function lintDefinitions(
   exceptions: LintExceptions,
   cluster?: LiveMarathonAndAgents,
 ): LintResult {
-  const file = new DefinitionValueWithPath(source.value)
-  const definitions = findDefinitions(file)
+  const rootValue = new DefinitionValueWithPath(source.value)
+  const definitions = findDefinitions(rootValue)
   const workloads = definitions.filter(definition => definition.kind !== 'group')
   const findings: LintFinding[] = []
   const fixes: LintFix[] = []
-  const add = (
+  const addFinding = (
     app: string,
     { id: rule, severity }: LintRuleInfo,
-    { field, message, suggestion, fixes: ownFixes = [] }: LintProblem,
+    { field, message, suggestion, fixes: problemFixes = [] }: LintProblem,
   ) => {
     if (exceptions.allow(rule, app)) return
     findings.push({
@@ -96,18 +96,18 @@ export function lintDefinitions(
       message,
       suggestion,
     })
-    fixes.push(...ownFixes)
+    fixes.push(...problemFixes)
     if (findings.length > maxFindings)
       throw usageError(`${source.file} has more than a million findings.`, 'check fewer apps at a time')
   }
-  for (const objection of findMarathonValidationIssues(definitions, cluster)) {
-    const lintProblem = validationIssueToLintProblem(objection, cluster)
-    if (lintProblem) add(objection.owner.id, ...lintProblem)
+  for (const validationIssue of findMarathonValidationIssues(definitions, cluster)) {
+    const ruleAndProblem = validationIssueToLintProblem(validationIssue, cluster)
+    if (ruleAndProblem) addFinding(validationIssue.owner.id, ...ruleAndProblem)
   }
   // One at a time: together they would take more memory than the file.
   for (const workload of workloads.values().map(normalizeAppOrPod))
     for (const rule of riskLintRules)
-      for (const problem of rule.find(workload, cluster)) add(workload.id, rule, problem)
+      for (const problem of rule.find(workload, cluster)) addFinding(workload.id, rule, problem)
   return {
     findings: findings.toSorted((a, b) => a.line - b.line),
     fixes,

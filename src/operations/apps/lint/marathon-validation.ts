@@ -23,11 +23,11 @@ export function* findMarathonValidationIssues(
 ): Iterable<LocatedValidationIssue> {
   const appDefinitions = definitions.filter(definition => definition.kind !== 'group')
   const groupBodies = definitions.filter(definition => definition.kind === 'group')
-  const groups = groupBodies.map(readGroupSettings)
-  const settings = withEnforceRoleOfGroups(cluster?.settings ?? defaultMarathonSettings, groups)
+  const groupSettings = groupBodies.map(readGroupSettings)
+  const settings = withEnforceRoleOfGroups(cluster?.settings ?? defaultMarathonSettings, groupSettings)
   // Skip group validation for a GET /v2/groups response: dcosctl only extracts its apps, and nobody sends it as is.
-  const isAnswer = groupBodies.some(({ top }) => top.at('version').isThere && top.at('pods').isThere)
-  if (!isAnswer)
+  const isApiResponse = groupBodies.some(({ top }) => top.at('version').isThere && top.at('pods').isThere)
+  if (!isApiResponse)
     for (const body of groupBodies)
       yield* locateObjections(body, validateGroupDefinition(body.top.value, { settings, group: body.group }))
 
@@ -35,18 +35,18 @@ export function* findMarathonValidationIssues(
   const fileApps = appDefinitions
     .filter(({ id }) => id !== '')
     .map(definition => ({ ...definition, definition: toDefinitionWithAbsoluteIds(definition) }))
-  const members = addOwnAndInheritedDependencies(fileApps, [...(cluster?.groups ?? []), ...groups])
-  const kinds = new Map(fileApps.map(({ id, kind }) => [id, kind]))
+  const appsWithDependencies = addOwnAndInheritedDependencies(fileApps, [...(cluster?.groups ?? []), ...groupSettings])
+  const kindById = new Map(fileApps.map(({ id, kind }) => [id, kind]))
   // Skip the conflict search when possible: most files can't conflict, and there may be thousands.
-  const mayConflict = members.some(
+  const mayConflict = appsWithDependencies.some(
     ({ id, kind, top, dependsOn }) =>
       runningById.get(id)?.kind !== kind || dependsOn.length > 0 || getVolumesOfType(top, 'external').length > 0,
   )
-  const otherApps = mayConflict ? [...runningById.values()].filter(({ id, kind }) => kinds.get(id) !== kind) : []
-  const conflicts = Map.groupBy(findDefinitionConflicts([...otherApps, ...members]), ({ id }) => id)
+  const otherApps = mayConflict ? [...runningById.values()].filter(({ id, kind }) => kindById.get(id) !== kind) : []
+  const conflicts = Map.groupBy(findDefinitionConflicts([...otherApps, ...appsWithDependencies]), ({ id }) => id)
   for (const definition of appDefinitions) {
     const { id, top } = definition
-    const group = isAnswer ? undefined : definition.group
+    const group = isApiResponse ? undefined : definition.group
     const kind = group !== undefined && top.path.at(-2) === 'apps' ? 'app' : definition.kind
     const { objections } = validateAndNormalizeDefinition(kind, top.value, {
       settings,
@@ -64,9 +64,9 @@ const indexes = new WeakMap<LiveMarathonAndAgents, ReadonlyMap<string, AppOrPod>
 
 function indexRunningApps(cluster: LiveMarathonAndAgents | undefined): ReadonlyMap<string, AppOrPod> {
   if (!cluster) return new Map()
-  const index = indexes.get(cluster) ?? new Map(cluster.apps.map(app => [app.id, app]))
-  indexes.set(cluster, index)
-  return index
+  const appById = indexes.get(cluster) ?? new Map(cluster.apps.map(app => [app.id, app]))
+  indexes.set(cluster, appById)
+  return appById
 }
 
 const portRelatedFields = ['container', 'healthChecks', 'readinessChecks', 'check']
@@ -84,8 +84,8 @@ const fieldsByPlaceholder: readonly (readonly [place: RegExp, fields: readonly s
   [/^unreachableStrategy\./, ['unreachableStrategy']],
 ]
 
-function undecidedFields({ top, group }: FoundDefinition, objections: readonly DefinitionIssue[]): ReadonlySet<string> {
-  const places = objections
+function undecidedFields({ top, group }: FoundDefinition, issues: readonly DefinitionIssue[]): ReadonlySet<string> {
+  const places = issues
     .filter(({ path }) => hasTemplatePlaceholder(top.at(...path).text ?? ''))
     .map(({ path }) => path.join('.'))
   return new Set([
@@ -100,15 +100,15 @@ function undecidedFields({ top, group }: FoundDefinition, objections: readonly D
  */
 function locateObjections(
   owner: FoundDefinition,
-  objections: readonly DefinitionIssue[],
+  issues: readonly DefinitionIssue[],
 ): readonly LocatedValidationIssue[] {
-  const fieldOf = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
-  const badFields = new Set(objections.filter(({ kind }) => kind === 'malformed').map(fieldOf))
-  const openFields = undecidedFields(owner, objections)
+  const getFieldKey = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
+  const malformedFields = new Set(issues.filter(({ kind }) => kind === 'malformed').map(getFieldKey))
+  const placeholderFields = undecidedFields(owner, issues)
   const isConsequence = (issue: DefinitionIssue) =>
     !['malformed', 'unknown', 'breaks'].includes(issue.kind) &&
-    (badFields.has(fieldOf(issue)) || openFields.has(String(issue.path[0] ?? '')))
-  const isFilledIn = ({ kind, at, path, reason }: LocatedValidationIssue) => {
+    (malformedFields.has(getFieldKey(issue)) || placeholderFields.has(String(issue.path[0] ?? '')))
+  const isFromPlaceholder = ({ kind, at, path, reason }: LocatedValidationIssue) => {
     // This one has a rule of its own: people expect Mesos to fill in a URI, as the shell does a command.
     if (reason === invalidUriReason) return false
     const parts = path.includes('constraints') ? [...at.items, at.at('operator'), at.at('value')] : []
@@ -118,7 +118,7 @@ function locateObjections(
       [at, owner.top.at(...path.slice(0, -1)), ...parts, ...role].some(({ text }) => hasTemplatePlaceholder(text ?? ''))
     )
   }
-  return objections
-    .map(objection => ({ ...objection, owner, at: owner.top.at(...objection.path) }))
-    .filter(issue => !isConsequence(issue) && !isFilledIn(issue))
+  return issues
+    .map(issue => ({ ...issue, owner, at: owner.top.at(...issue.path) }))
+    .filter(issue => !isConsequence(issue) && !isFromPlaceholder(issue))
 }

@@ -55,7 +55,7 @@ const largeEnough = memoizePerAgentList(
 
 const allowed = memoizePerAgentList(maxCachedCandidates, ({ constraints, roles }: Requirements, agents) => {
   const filters = constraints.map(constraint => createConstraintFilter(constraint, agents))
-  return offering(roles, agents).filter(({ agent }) => filters.every(allows => allows(agent)))
+  return offering(roles, agents).filter(({ agent }) => filters.every(allowsAgent => allowsAgent(agent)))
 })
 
 const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly string[], agents) =>
@@ -68,24 +68,24 @@ const offering = memoizePerAgentList(maxCachedCapacities, (roles: readonly strin
  */
 function sumResourcesForRoles({ resources }: AgentCapacity, roles: readonly string[]): AgentResourceAmounts {
   const totals = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
-  for (const [role, size] of resources)
-    if (roles.includes(role)) for (const name of resourceNames) totals[name] += size[name]
+  for (const [role, amounts] of resources)
+    if (roles.includes(role)) for (const resourceName of resourceNames) totals[resourceName] += amounts[resourceName]
   return totals
 }
 
 /** Returns every request for this resource in the definition. One instance needs their sum. */
 export const listResourceRequests = (
   { resources, persistentVolumes }: NormalizedAppOrPod,
-  name: keyof AgentResourceAmounts,
+  resourceName: keyof AgentResourceAmounts,
 ): readonly DefinitionValueWithPath[] => [
-  ...resources.map(resource => resource.at(name)),
-  ...(name === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
+  ...resources.map(resourceBlock => resourceBlock.at(resourceName)),
+  ...(resourceName === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
 ]
 
 export function sumResourceRequests(workload: NormalizedAppOrPod): AgentResourceAmounts {
-  const sum = (name: keyof AgentResourceAmounts) =>
-    listResourceRequests(workload, name).reduce((sum, { number = 0 }) => sum + number, 0)
-  return { cpus: sum('cpus'), mem: sum('mem'), disk: sum('disk'), gpus: sum('gpus') }
+  const sumResource = (resourceName: keyof AgentResourceAmounts) =>
+    listResourceRequests(workload, resourceName).reduce((sum, { number = 0 }) => sum + number, 0)
+  return { cpus: sumResource('cpus'), mem: sumResource('mem'), disk: sumResource('disk'), gpus: sumResource('gpus') }
 }
 
 /**
@@ -104,27 +104,27 @@ const hasEnoughResources = (available: AgentResourceAmounts, needs: AgentResourc
 type Agents = readonly AgentCapacity[]
 
 /**
- * Memoizes `find`, because thousands of apps make the same few queries. The cache is cleared once its lists together
+ * Memoizes `computeItems`, because thousands of apps make the same few queries. The cache is cleared once its lists together
  * exceed `maxItems` items.
  */
 function memoizePerAgentList<Question, Item>(
   maxItems: number,
-  find: (question: Question, agents: Agents) => readonly Item[],
+  computeItems: (query: Question, agents: Agents) => readonly Item[],
 ) {
   const cacheByAgents = new WeakMap<Agents, { lists: Map<string, readonly Item[]>; items: number }>()
-  return (question: Question, agents: Agents): readonly Item[] => {
+  return (query: Question, agents: Agents): readonly Item[] => {
     const cache = cacheByAgents.get(agents) ?? { lists: new Map(), items: 0 }
     cacheByAgents.set(agents, cache)
-    const key = JSON.stringify(question)
-    const cachedList = cache.lists.get(key)
+    const cacheKey = JSON.stringify(query)
+    const cachedList = cache.lists.get(cacheKey)
     if (cachedList) return cachedList
-    const items = find(question, agents)
+    const items = computeItems(query, agents)
     cache.items += items.length
     if (cache.items > maxItems) {
       cache.lists.clear()
       cache.items = items.length
     }
-    cache.lists.set(key, items)
+    cache.lists.set(cacheKey, items)
     return items
   }
 }

@@ -16,42 +16,42 @@ const isLive = (file: string): boolean => file === 'live'
 /** The most findings to print on a terminal; `--json` has all of them. */
 const maxShown = 1000
 
-export function formatLintReport(findings: readonly LintFinding[], workloads: number, colours: boolean): string {
-  const groups = Map.groupBy(findings.slice(0, maxShown), ({ file, app }) =>
+export function formatLintReport(findings: readonly LintFinding[], workloadCount: number, useColours: boolean): string {
+  const findingsByHeading = Map.groupBy(findings.slice(0, maxShown), ({ file, app }) =>
     isLive(file) ? app : `${file}  ${app}`.trimEnd(),
   )
-  const parts = [...groups].map(
-    ([heading, group]) => `${colourize.bold(heading, colours)}\n${findingsTable(group, colours)}\n`,
+  const sections = [...findingsByHeading].map(
+    ([heading, appFindings]) => `${colourize.bold(heading, useColours)}\n${findingsTable(appFindings, useColours)}\n`,
   )
   const hiddenCount = findings.length - maxShown
   const hiddenNote = hiddenCount > 0 ? [`${hiddenCount} more findings are only shown by --json.\n`] : []
-  return [...parts, ...hiddenNote, formatSummary(findings, workloads)].join('\n')
+  return [...sections, ...hiddenNote, formatSummary(findings, workloadCount)].join('\n')
 }
 
-function findingsTable(findings: readonly LintFinding[], colours: boolean): string {
+function findingsTable(findings: readonly LintFinding[], useColours: boolean): string {
   // The line number locates a finding. Add the path if several findings share a line.
   const findingsByLine = Map.groupBy(findings, ({ line }) => line)
   const rows = findings.flatMap(({ file, line, path, severity, message, suggestion, rule }) => {
     const needsPath = path !== '' && (isLive(file) || (findingsByLine.get(line)?.length ?? 0) > 1)
     return [
-      [String(line), severity === 'error' ? colourize.red(severity, colours) : severity, `${message} (${rule})`],
+      [String(line), severity === 'error' ? colourize.red(severity, useColours) : severity, `${message} (${rule})`],
       ...(needsPath ? [['', '', `at ${path}`]] : []),
       ['', '', `→ ${suggestion}`],
     ]
   })
-  const head = ['line', 'severity', 'what is wrong, and what to do']
+  const headerRow = ['line', 'severity', 'what is wrong, and what to do']
   const firstColumn = findings.some(({ file }) => isLive(file)) ? 1 : 0
   const shownRows = rows.map(row => row.slice(firstColumn))
-  return formatTable(head.slice(firstColumn), shownRows, [4, 8].slice(firstColumn), colours)
+  return formatTable(headerRow.slice(firstColumn), shownRows, [4, 8].slice(firstColumn), useColours)
 }
 
-function formatSummary(findings: readonly LintFinding[], workloads: number): string {
-  const count = (severity: Severity) => findings.filter(finding => finding.severity === severity).length
+function formatSummary(findings: readonly LintFinding[], workloadCount: number): string {
+  const countFindings = (severity: Severity) => findings.filter(finding => finding.severity === severity).length
   const countsText = (['error', 'warning', 'note'] as const)
-    .map(severity => formatCount(count(severity), severity))
+    .map(severity => formatCount(countFindings(severity), severity))
     .join(', ')
-  const reason = findings.length === 0 ? '' : suggest`\nWhy a rule matters:  dcosctl apps lint --explain RULE`
-  return `${formatCount(workloads, 'definition')} checked: ${countsText}${reason}`
+  const explainHint = findings.length === 0 ? '' : suggest`\nWhy a rule matters:  dcosctl apps lint --explain RULE`
+  return `${formatCount(workloadCount, 'definition')} checked: ${countsText}${explainHint}`
 }
 
 const toUri = (file: string): string =>

@@ -43,9 +43,9 @@ export interface LintRule extends LintRuleInfo {
 
 /** Builds a rule's `find` from a function that checks one container. */
 export const lintEachContainer =
-  (find: (container: NormalizedAppOrPod['containers'][number]) => readonly LintProblem[]): LintRule['find'] =>
+  (findProblems: (container: NormalizedAppOrPod['containers'][number]) => readonly LintProblem[]): LintRule['find'] =>
   ({ containers }) =>
-    containers.flatMap(find)
+    containers.flatMap(findProblems)
 
 /** True if the text has a template placeholder, which is filled in before Marathon sees it. */
 export const hasTemplatePlaceholder = (text: string): boolean =>

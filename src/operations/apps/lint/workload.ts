@@ -74,14 +74,14 @@ function appToWorkload(root: DefinitionValueWithPath, id: string): NormalizedApp
 
 function podToWorkload(root: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
   const containers = root.at('containers').items.map(
-    (item): AppOrPodContainer => ({
-      root: item,
-      image: item.at('image', 'id'),
-      memory: item.at('resources', 'mem'),
-      commands: [item.at('exec', 'command', 'shell'), ...item.at('exec', 'command', 'argv').items],
-      variables: [...root.at('environment').fields, ...item.at('environment').fields],
-      artifacts: item.at('artifacts').items.map(artifact => artifact.at('uri')),
-      healthChecks: item.at('healthCheck').isThere ? [item.at('healthCheck')] : [],
+    (podContainer): AppOrPodContainer => ({
+      root: podContainer,
+      image: podContainer.at('image', 'id'),
+      memory: podContainer.at('resources', 'mem'),
+      commands: [podContainer.at('exec', 'command', 'shell'), ...podContainer.at('exec', 'command', 'argv').items],
+      variables: [...root.at('environment').fields, ...podContainer.at('environment').fields],
+      artifacts: podContainer.at('artifacts').items.map(artifact => artifact.at('uri')),
+      healthChecks: podContainer.at('healthCheck').isThere ? [podContainer.at('healthCheck')] : [],
     }),
   )
   const scheduling = root.at('scheduling')

@@ -4,7 +4,7 @@ import type { ZooSettings } from '../../../formats/zookeeper/zoo-cfg.ts'
 import type { SettingChange } from '../../../plan/member-actions.ts'
 
 interface PeerRule {
-  canFollow(follower: ZooSettings, leader: ZooSettings): boolean
+  canFollow(followerSettings: ZooSettings, leaderSettings: ZooSettings): boolean
   readonly subject: string
   readonly suggestion: string
 }
@@ -61,15 +61,15 @@ function applyChanges({ settings, changes }: MemberSettings): ZooSettings {
  * that break a rule now may be repaired, so only their end counts.
  */
 export function listBrokenPeerRules(members: readonly MemberSettings[]): readonly PeerRule[] {
-  const pairs = members
+  const memberPairs = members
     .filter(({ changes }) => changes.length > 0)
     .flatMap(member => members.filter(peer => peer !== member).map(peer => ({ member, peer })))
   return peerRules.filter(({ canFollow }) => {
-    const agree = (one: ZooSettings, other: ZooSettings) => canFollow(one, other) && canFollow(other, one)
-    return pairs.some(
+    const areCompatible = (one: ZooSettings, other: ZooSettings) => canFollow(one, other) && canFollow(other, one)
+    return memberPairs.some(
       ({ member, peer }) =>
-        !agree(applyChanges(member), applyChanges(peer)) ||
-        (agree(member.settings, peer.settings) && !agree(applyChanges(member), peer.settings)),
+        !areCompatible(applyChanges(member), applyChanges(peer)) ||
+        (areCompatible(member.settings, peer.settings) && !areCompatible(applyChanges(member), peer.settings)),
     )
   })
 }

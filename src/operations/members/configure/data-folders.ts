@@ -16,23 +16,23 @@ const checkFolderScript = readScript(import.meta, '../scripts/check-new-folder.s
 export async function planDataMove(
   ctx: ClusterContext,
   node: NodeName,
-  settings: ZooSettings,
+  currentSettings: ZooSettings,
   wanted: WantedSettings,
 ): Promise<DataMove | undefined> {
   const { dataDir, dataLogDir = dataDir, runAs: user, config, unit = '' } = getEnsembleMember(ctx, node)
   const newDataDir = wanted.get('dataDir') ?? dataDir
-  const keepsLogDir = settings.has('dataLogDir') && !wanted.has('dataLogDir')
+  const keepsLogDir = currentSettings.has('dataLogDir') && !wanted.has('dataLogDir')
   const to = { dataDir: newDataDir, dataLogDir: keepsLogDir ? dataLogDir : (wanted.get('dataLogDir') ?? newDataDir) }
   if (to.dataDir === dataDir && to.dataLogDir === dataLogDir) return undefined
   const host = await ctx.hosts.host(node)
-  const folders = [
+  const folderMoves = [
     { old: dataDir, new: to.dataDir, pattern: 'snapshot.*' },
     { old: dataLogDir, new: to.dataLogDir, pattern: 'log.*' },
   ]
-  for (const folder of folders) {
-    const options = { runAs: 'root', variables: { ...folder, user, config, unit }, timeoutMs: 120_000 } as const
-    const problems = (await runScriptOrThrow(host, 'looking at the new folder', checkFolderScript, options)).trim()
-    if (problems) throw refusedError(`On ${node}, ${folder.new} ${problems.replaceAll('\n', ', and ')}.`)
+  for (const folderMove of folderMoves) {
+    const runOptions = { runAs: 'root', variables: { ...folderMove, user, config, unit }, timeoutMs: 120_000 } as const
+    const problems = (await runScriptOrThrow(host, 'looking at the new folder', checkFolderScript, runOptions)).trim()
+    if (problems) throw refusedError(`On ${node}, ${folderMove.new} ${problems.replaceAll('\n', ', and ')}.`)
   }
   return { from: { dataDir, dataLogDir }, to }
 }

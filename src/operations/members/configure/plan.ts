@@ -38,20 +38,20 @@ export interface ConfigureFlags extends NodeSelection {
 
 /** @throws DcosctlError USAGE or REFUSED */
 export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, userName: string): Promise<DcosPlan> {
-  const wanted = parseWantedSettings(flags.set ?? [], flags.unset ?? [])
+  const wantedSettings = parseWantedSettings(flags.set ?? [], flags.unset ?? [])
   const { reason } = flags
   if (!reason && !flags.plan)
     throw usageError('A change of settings needs a reason, for the journal.', suggest`say why:  --reason '…'`)
   assertSudoIsOn(ctx, 'A change of settings')
   const nodes = await resolveNodeSelection(ctx, flags)
-  const members = await Promise.all(nodes.map(node => compareWithDisk(ctx, node, wanted)))
-  const unchangedNodes = members.flatMap(({ node, changes }) => (changes.length === 0 ? node : []))
+  const memberChanges = await Promise.all(nodes.map(node => compareWithDisk(ctx, node, wantedSettings)))
+  const unchangedNodes = memberChanges.flatMap(({ node, changes }) => (changes.length === 0 ? node : []))
   const warnings = omitFalse(
-    ...warnOfUnknownKeys(wanted),
+    ...warnOfUnknownKeys(wantedSettings),
     unchangedNodes.length > 0 &&
       `Not restarted, since zoo.cfg has these settings already: ${formatFullList(unchangedNodes)}. An edit by hand still needs \`dcosctl node restart\`.`,
   )
-  const plan = await planChanges(ctx, members, {
+  const plan = await planChanges(ctx, memberChanges, {
     notes: [...warnings.map(changeNote), ...(reason ? [`Reason: ${reason}`] : [])],
     accept: createRiskAcceptanceChecker(flags, userName),
     wantsBackup: true,
@@ -60,11 +60,11 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
 }
 
 async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: WantedSettings): Promise<MemberChanges> {
-  const settings = await fetchSettings(ctx, node)
+  const diskSettings = await fetchSettings(ctx, node)
   const changes = [...wanted]
-    .map(([key, to]) => ({ key, from: settings.get(key) ?? null, to }))
+    .map(([key, to]) => ({ key, from: diskSettings.get(key) ?? null, to }))
     .filter(({ from, to }) => from !== to)
-  const usesTlsPort = Number(settings.get('secureClientPort')) === getEnsembleMember(ctx, node).clientPort
+  const usesTlsPort = Number(diskSettings.get('secureClientPort')) === getEnsembleMember(ctx, node).clientPort
   for (const { key, from } of changes) {
     if (usesTlsPort && key.startsWith('secureClientPort'))
       throw refusedError(`dcosctl itself uses the ${key} of ${node}, and this command does not edit the cluster file.`)
@@ -74,20 +74,20 @@ async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: Want
         suggest`edit it by hand, then:  dcosctl node restart ${node} --reason '…'`,
       )
   }
-  const move = await planDataMove(ctx, node, settings, wanted)
+  const move = await planDataMove(ctx, node, diskSettings, wanted)
   return { node, changes, ...(move && { move }) }
 }
 
 /** @throws DcosctlError REFUSED */
 export async function planSettingsRollback(ctx: ClusterContext, state: RunState, userName: string): Promise<DcosPlan> {
   const { run, steps, status } = state
-  const plan = parsePlan(state.plan)
-  if (plan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${run} belongs to another ensemble.`)
-  addChangingMembers(ctx, plan)
-  const begunActions = listSteps(plan).flatMap(({ id, action }) =>
+  const originalPlan = parsePlan(state.plan)
+  if (originalPlan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${run} belongs to another ensemble.`)
+  addChangingMembers(ctx, originalPlan)
+  const begunActions = listSteps(originalPlan).flatMap(({ id, action }) =>
     action.do === 'configure-member' && steps.get(id)?.is !== 'not-started' ? action : [],
   )
-  const members = await Promise.all(
+  const reverseChanges = await Promise.all(
     begunActions.map(async ({ node, changes, move }) => {
       const foreignEdits = listForeignEdits(await fetchSettings(ctx, node), changes)
       if (foreignEdits.length > 0)
@@ -103,15 +103,15 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
       }
     }),
   )
-  const isOpen = status.is === 'paused' || status.is === 'running'
-  if (members.length === 0)
+  const isRunOpen = status.is === 'paused' || status.is === 'running'
+  if (reverseChanges.length === 0)
     throw refusedError(
       `No member has anything of run ${run} to roll back.`,
-      isOpen ? suggest`end that run:  dcosctl run abandon --reason '…'` : suggest`see all runs:  dcosctl run list`,
+      isRunOpen ? suggest`end that run:  dcosctl run abandon --reason '…'` : suggest`see all runs:  dcosctl run list`,
     )
-  const rollbackPlan = await planChanges(ctx, members, {
-    notes: isOpen ? [`Run ${run} is abandoned first.`] : [],
-    accept: createRiskAcceptanceChecker({ accepted: plan.accepted }, userName),
+  const rollbackPlan = await planChanges(ctx, reverseChanges, {
+    notes: isRunOpen ? [`Run ${run} is abandoned first.`] : [],
+    accept: createRiskAcceptanceChecker({ accepted: originalPlan.accepted }, userName),
     wantsBackup: false,
   })
   return { ...rollbackPlan, title: `Roll back the settings of run ${run}` }
@@ -125,11 +125,11 @@ interface ChangeOptions {
 
 async function planChanges(
   ctx: ClusterContext,
-  members: readonly MemberChanges[],
+  memberChanges: readonly MemberChanges[],
   { notes, accept, wantsBackup }: ChangeOptions,
 ): Promise<DcosPlan> {
-  const getChanges = (node: NodeName) => members.find(member => member.node === node)?.changes ?? []
-  const consequences = listConsequences(members.flatMap(({ changes }) => changes))
+  const getChanges = (node: NodeName) => memberChanges.find(member => member.node === node)?.changes ?? []
+  const consequenceNotes = listConsequences(memberChanges.flatMap(({ changes }) => changes))
   const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
   // While a member can't be reached, the gates let none stop that serves.
   const brokenRules = listBrokenPeerRules(
@@ -141,25 +141,25 @@ async function planChanges(
       ...brokenRules.map(({ suggestion }) => suggestion),
     )
   const changedMembers = allMembers.filter(({ node }) => getChanges(node).length > 0)
-  const nodes = changedMembers.map(({ node }) => node)
+  const changedNodes = changedMembers.map(({ node }) => node)
   const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)
   // A setting may be what brings a member back, and a backup must not delay that.
-  const takesBackup = wantsBackup && nodes.length > 0 && allMembers.every(isServing)
-  const options = await getRepairOptions(ctx, nodes, accept)
+  const takesBackup = wantsBackup && changedNodes.length > 0 && allMembers.every(isServing)
+  const repairOptions = await getRepairOptions(ctx, changedNodes, accept)
   const plan = buildConfigurePlan(
-    nodes.flatMap(node => members.filter(member => member.node === node)),
+    changedNodes.flatMap(node => memberChanges.filter(member => member.node === node)),
     {
-      ...options,
+      ...repairOptions,
       allMembers: listMasterNames(ctx),
       backup: takesBackup ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
       notes: [
-        ...consequences,
+        ...consequenceNotes,
         ...notes,
         describeRoles(allMembers),
         ...(await describeLeftOutTrials(ctx, servingNodes)),
       ],
     },
   )
-  const timedPlan = await addMemberTimeEstimate(await prepareClusterFileEdits(ctx, plan), options)
+  const timedPlan = await addMemberTimeEstimate(await prepareClusterFileEdits(ctx, plan), repairOptions)
   return takesBackup ? addSigningKeyNoteToPlan(ctx, timedPlan) : timedPlan
 }

@@ -35,7 +35,7 @@ function findProblem(key: string, value: string | null): string | undefined {
   // Two assignments may have been typed as one.
   if (/(passw(or)?d|secret|token|superDigest)\s*=/i.test(`${key}=${value}`))
     return 'has a secret, which plans and journals must not hold. Write it into zoo.cfg yourself'
-  const [, refusal] = refusedKeys.find(([pattern]) => pattern.test(key)) ?? []
+  const [, refusal] = refusedKeys.find(([keyPattern]) => keyPattern.test(key)) ?? []
   if (key === 'dataDir' && value === null) return "can't be removed"
   if (
     isDataFolderKey(key) &&
@@ -52,11 +52,11 @@ function findProblem(key: string, value: string | null): string | undefined {
 /** @throws DcosctlError USAGE with all that is wrong */
 export function parseWantedSettings(assignments: readonly string[], removedKeys: readonly string[]): WantedSettings {
   const entries = [
-    ...assignments.map(text => {
-      const [, key = '', value = ''] = /^([^=]*)=(.*)$/s.exec(text) ?? []
+    ...assignments.map(assignment => {
+      const [, key = '', value = ''] = /^([^=]*)=(.*)$/s.exec(assignment) ?? []
       return [key.trim(), value.trim()] as const
     }),
-    ...removedKeys.map(key => [key, null] as const),
+    ...removedKeys.map(removedKey => [removedKey, null] as const),
   ]
   // What was typed is not repeated, since it may hold a password.
   if (entries.length === 0 || entries.some(([key]) => !settingKeySchema.safeParse(key).success))
@@ -73,10 +73,10 @@ export function parseWantedSettings(assignments: readonly string[], removedKeys:
   return new Map(entries)
 }
 
-export const warnOfUnknownKeys = (wanted: WantedSettings): readonly string[] =>
-  [...wanted].flatMap(([key, value]) => {
+export const warnOfUnknownKeys = (wantedSettings: WantedSettings): readonly string[] =>
+  [...wantedSettings].flatMap(([key, value]) => {
     if (value === null || isKnownKey(key)) return []
     const closestKey = findClosestWord(key.replace(/^zookeeper\./, ''), knownKeys)
-    const question = closestKey ? ` Did you mean ${closestKey}?` : ''
-    return `Warning: dcosctl does not know ${key}, and ZooKeeper ignores unknown keys.${question}`
+    const typoHint = closestKey ? ` Did you mean ${closestKey}?` : ''
+    return `Warning: dcosctl does not know ${key}, and ZooKeeper ignores unknown keys.${typoHint}`
   })

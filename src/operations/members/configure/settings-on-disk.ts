@@ -23,9 +23,9 @@ export async function fetchSettings(ctx: ClusterContext, node: NodeName): Promis
 }
 
 export async function readSettingsFile(ctx: ClusterContext, node: NodeName, path: string): Promise<ZooSettings> {
-  const options = { runAs: { user: getEnsembleMember(ctx, node).runAs }, args: [path], timeoutMs: 30_000 }
+  const scriptOptions = { runAs: { user: getEnsembleMember(ctx, node).runAs }, args: [path], timeoutMs: 30_000 }
   return parseZooCfg(
-    await runScriptOrThrow(await ctx.hosts.host(node), "reading ZooKeeper's settings", 'cat "$1"', options),
+    await runScriptOrThrow(await ctx.hosts.host(node), "reading ZooKeeper's settings", 'cat "$1"', scriptOptions),
   )
 }
 

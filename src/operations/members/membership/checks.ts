@@ -36,8 +36,8 @@ function withMembers(ctx: ClusterContext, roles: readonly MemberRole[]): Cluster
   return { ...ctx, changingMembers: new Map(), file: { ...ctx.file, members, masters: members } }
 }
 
-const pickServers = (list: ServerList, nodes: readonly NodeName[]): ServerList =>
-  list.filter(({ name }) => nodes.includes(name))
+const pickServers = (serverList: ServerList, nodes: readonly NodeName[]): ServerList =>
+  serverList.filter(({ name }) => nodes.includes(name))
 
 const lacksQuorum = (roles: readonly MemberWithRole[]): boolean =>
   !roles.some(isServing) && roles.some(({ role }) => role === 'does not serve')
@@ -47,9 +47,9 @@ const lacksQuorum = (roles: readonly MemberWithRole[]): boolean =>
  * is what brings the quorum back.
  */
 async function listNodesToCheck(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly NodeName[]> {
-  const logins = await Promise.allSettled(nodes.map(node => ctx.hosts.host(node)))
-  const reachedNodes = nodes.filter((_, index) => logins[index]?.status === 'fulfilled')
-  const failure = logins.find(login => login.status === 'rejected')
+  const loginResults = await Promise.allSettled(nodes.map(node => ctx.hosts.host(node)))
+  const reachedNodes = nodes.filter((_, index) => loginResults[index]?.status === 'fulfilled')
+  const failure = loginResults.find(loginResult => loginResult.status === 'rejected')
   if (failure && !lacksQuorum(await fetchRolesAfterElection(ctx, reachedNodes, lacksQuorum))) throw failure.reason
   return reachedNodes
 }
@@ -58,32 +58,32 @@ export const serversInSyncCheck: GateCheck<'servers-in-sync'> = ({ nodes, list }
   membersServeCheck({ ask: 'members-serve', members: nodes }, withList(ctx, pickServers(list, nodes)), signal)
 
 /** Like `withMembers`, and as if each had this list. */
-function withList(ctx: ClusterContext, list: ServerList): ClusterContext {
-  const servers = parseZooCfgServers(parseZooCfg(formatServerList(list).join('\n')))
-  const setups = [...(ctx.setupAtLogin ?? [])].map(
+function withList(ctx: ClusterContext, serverList: ServerList): ClusterContext {
+  const servers = parseZooCfgServers(parseZooCfg(formatServerList(serverList).join('\n')))
+  const setupEntries = [...(ctx.setupAtLogin ?? [])].map(
     ([node, setup]) => [node, { ...setup, servers, pendingEdit: undefined }] as const,
   )
-  return { ...withMembers(ctx, list), setupAtLogin: new Map(setups) }
+  return { ...withMembers(ctx, serverList), setupAtLogin: new Map(setupEntries) }
 }
 
 export const serversCanElectCheck: GateCheck<'servers-can-elect'> = async (check, ctx, signal) => {
   // The ports of an observer are tried too, since it may be about to vote.
-  const list = pickServers(check.list, await listNodesToCheck(ctx, check.nodes)).map(server => ({
+  const checkedServers = pickServers(check.list, await listNodesToCheck(ctx, check.nodes)).map(server => ({
     ...server,
     isObserver: server.isObserver && !ctx.changingMembers?.has(server.name),
   }))
-  return mastersCanLeadCheck({ ask: 'masters-can-lead' }, withList(ctx, list), signal)
+  return mastersCanLeadCheck({ ask: 'masters-can-lead' }, withList(ctx, checkedServers), signal)
 }
 
 export const serversHaveListsCheck: GateCheck<'servers-have-lists'> = async ({ nodes, lists }, ctx) => {
   const wanted = lists.map(describeServerRoles).join('; or ')
-  const problems = await Promise.all(
+  const problemsPerNode = await Promise.all(
     (await listNodesToCheck(ctx, nodes)).map(async node => {
       const { servers } = await inspectMemberHost(ctx, node)
       return lists.some(list => haveSameRoles(list, servers)) ? [] : `${node} has ${describeServerRoles(servers)}`
     }),
   )
-  const saw = problems.flat().join('; ')
+  const saw = problemsPerNode.flat().join('; ')
   const remedy = 'stop what else writes that file, such as Puppet; then abandon this run, and repeat its command'
   return saw === '' ? { well: true, saw: 'the lists of the plan', wanted } : { well: false, saw, wanted, remedy }
 }
@@ -100,13 +100,13 @@ async function fetchServerStates(ctx: ClusterContext, nodes: readonly NodeName[]
   const roles = await fetchRolesAfterElection(ctx, nodes, lacksQuorum)
   const currentRoles = roles.map(({ node, role }) => ({ name: node, isObserver: role === 'observer' }))
   const members = await fetchZookeeperMembers(withMembers(ctx, currentRoles), nodes)
-  const isWaiting = await Promise.all(
+  const waitingFlags = await Promise.all(
     members.map(({ name, state }) => state === 'out' && isWaitingForQuorum(ctx, name)),
   )
   return {
     members,
     servingVoters: roles.flatMap(member => (isServing(member) && member.role !== 'observer' ? member.node : [])),
-    waitingNodes: listNames(members.filter((_, index) => isWaiting[index])),
+    waitingNodes: listNames(members.filter((_, index) => waitingFlags[index])),
   }
 }
 
@@ -116,7 +116,7 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
 ) => {
   const wanted = 'all others in sync, and a quorum of them'
   const reachedNodes = await listNodesToCheck(ctx, nodes)
-  const [{ members, servingVoters, waitingNodes }, steps] = await Promise.all([
+  const [{ members, servingVoters, waitingNodes }, runningStepsVerdict] = await Promise.all([
     fetchServerStates(ctx, reachedNodes),
     checkNoRunningSteps(
       ctx,
@@ -124,12 +124,12 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
       'pass',
     ),
   ])
-  if (steps) return steps
+  if (runningStepsVerdict) return runningStepsVerdict
   const isDown = members.some(({ name, state }) => name === node && state === 'out')
   const expectedMembers = members.filter(({ name }) => !waitingNodes.includes(name) && !(isDown && name === node))
   // This also finds a leader that the plan takes for dead, since then none of these leads.
-  const problem = expectedMembers.length > 0 ? findQuorumProblem(expectedMembers) : undefined
-  if (problem !== undefined) return explainProblem(ctx, problem, wanted, expectedMembers)
+  const quorumProblem = expectedMembers.length > 0 ? findQuorumProblem(expectedMembers) : undefined
+  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, expectedMembers)
   if (isDown) return { well: true, saw: `${node} does not serve anyway`, wanted }
   if (servingVoters.includes(node) && !isOutageAccepted && !keepsQuorumWithout(lists, servingVoters, node))
     return {
@@ -149,9 +149,9 @@ export const serverHasJoinedCheck: GateCheck<'server-has-joined'> = async ({ nod
   // A server joins once a quorum of its own list follows a voter of that list.
   const canJoin = isQuorum(list, servingVoters) && isVoter(list, leader?.name ?? '')
   if (waitingNodes.includes(node) && !canJoin) return { well: true, saw: `${node} waits for the others`, wanted }
-  const ownAndLeader = members.filter(member => member.name === node || member === leader)
-  const problem = findQuorumProblem(ownAndLeader)
-  return problem === undefined
+  const nodeAndLeader = members.filter(member => member.name === node || member === leader)
+  const quorumProblem = findQuorumProblem(nodeAndLeader)
+  return quorumProblem === undefined
     ? { well: true, saw: wanted, wanted }
-    : explainProblem(ctx, problem, wanted, ownAndLeader)
+    : explainProblem(ctx, quorumProblem, wanted, nodeAndLeader)
 }

@@ -45,13 +45,13 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
   const { runAs: user, unit = '', config, dataDir, dataLogDir = dataDir } = member
   const { process, settings, properties = new Map<string, string>() } = await inspectMemberHost(ctx, donor)
   if (!process) throw refusedError(`${user} runs no ZooKeeper on ${donor}.`)
-  const toPath = (value: string): string => resolve(process.folder, value.replace(/^=?(file:)?/, ''))
+  const toPath = (rawPath: string): string => resolve(process.folder, rawPath.replace(/^=?(file:)?/, ''))
   // Kafka has its jars in libs.
   const home = readClassPath(process)?.home.replace(/\/libs$/, '') ?? ''
   const logFolders = [...properties].flatMap(([key, value]) => (/\.logs?\.dir$/.test(key) ? toPath(value) : []))
   const mentionedPaths = process.command
-    .filter(word => /^(-javaagent:|-D(?!.*\.(log|out|pid)$)|\/\S*\/java$)/.test(word))
-    .flatMap(word => word.split(/[=:,]/).filter(part => part.startsWith('/')))
+    .filter(argument => /^(-javaagent:|-D(?!.*\.(log|out|pid)$)|\/\S*\/java$)/.test(argument))
+    .flatMap(argument => argument.split(/[=:,]/).filter(part => part.startsWith('/')))
   const { value, values } = parseKeyValues(
     await runScriptOrThrow(await ctx.hosts.host(donor), 'looking at its installation', describeScript, {
       runAs: 'root',
@@ -64,13 +64,13 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
   const copiedPaths = [...programs, ...values('setting'), ...values('unit')]
   const otherFiles = values('required')
     .map(toPath)
-    .filter(path => !copiedPaths.some(copied => `${path}/`.startsWith(`${copied}/`)))
+    .filter(path => !copiedPaths.some(copiedPath => `${path}/`.startsWith(`${copiedPath}/`)))
   const secretFiles = [...properties, ...settings].flatMap(
     ([key, path]) => (secretFileKeyPattern.test(key) && path) || [],
   )
-  const folders = [...new Set(values('folder'))].map(line => {
-    const [mode = '', owner, ...words] = line.split(' ')
-    return { path: words.join(' '), owner: owner === user ? 'user' : 'root', mode: mode.slice(-3) } as const
+  const folders = [...new Set(values('folder'))].map(folderLine => {
+    const [mode = '', owner, ...pathWords] = folderLine.split(' ')
+    return { path: pathWords.join(' '), owner: owner === user ? 'user' : 'root', mode: mode.slice(-3) } as const
   })
   const target = value('link')
   const copy = {
@@ -80,7 +80,7 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
     unitFiles: [...new Set(values('unit'))].filter(path => !values('setting').includes(path)),
     requiredFiles: [...new Set(secretFiles.map(toPath))],
   }
-  const paths = [
+  const allPaths = [
     ...programs,
     ...otherFiles,
     ...folders.map(({ path }) => path),
@@ -88,24 +88,24 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
     ...copy.unitFiles,
     ...copy.requiredFiles,
   ]
-  const oddPath = paths.find(path => !nodePathSchema.safeParse(path).success)
+  const oddPath = allPaths.find(path => !nodePathSchema.safeParse(path).success)
   if (oddPath) throw refusedError(`ZooKeeper on ${donor} uses ${oddPath}, whose name dcosctl can't put into a plan.`)
-  const jar =
+  const jarPath =
     value('jar') ??
     listClassPath(process).find(entry => /(zookeeper(-[\d.]+)?\.jar|(zookeeper|kafka)\/\*)$/.test(entry))
-  return { copy, programs, otherFiles, jar: jar ? toPath(jar.replace(/\*$/, '')) : config }
+  return { copy, programs, otherFiles, jar: jarPath ? toPath(jarPath.replace(/\*$/, '')) : config }
 }
 
 export const installZookeeperHandler: ActionHandler<'install-zookeeper'> = {
   probe: probeNodeScript,
   async perform(action, ctx, stepContext) {
     const { node } = action
-    const mask = await sendCommandSecrets(ctx, node, stepContext)
+    const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
     const script = withVariables(installScript, {
       ...getServerVariables(getServer(ctx, node)),
       ...getCommandVariables(action),
     })
-    await runMaskedScript(ctx, { node, script, label: 'installation' }, stepContext, mask)
+    await runMaskedScript(ctx, { node, script, label: 'installation' }, stepContext, maskSecrets)
     return 'the command has ended with exit 0'
   },
 }
@@ -120,20 +120,20 @@ export const copyInstallationHandler: ActionHandler<'copy-installation'> = {
     const member = getEnsembleMember(ctx, node)
     const { runAs: user, dataDir, config } = member
     const [archive, unitArchive] = [`${dcosctlDataDirOnNode}/installation.tar`, `${dcosctlDataDirOnNode}/unit.tar`]
-    const transfer = async (paths: readonly string[], runAs: RunAs, target: string): Promise<void> => {
+    const transferFiles = async (paths: readonly string[], runAs: RunAs, archivePath: string): Promise<void> => {
       const variables = { excluded: (runAs === 'root' ? [] : [...keyFilePatterns, ...copy.requiredFiles]).join('\n') }
-      const options = { purpose: 'packing its installation', runAs, variables, args: paths, idleTimeoutMs: 120_000 }
+      const packOptions = { purpose: 'packing its installation', runAs, variables, args: paths, idleTimeoutMs: 120_000 }
       await uploadToOwnFolder(
         ctx,
         node,
-        target,
-        await (await ctx.hosts.host(donor)).stream(packScript, options),
+        archivePath,
+        await (await ctx.hosts.host(donor)).stream(packScript, packOptions),
         stepContext,
       )
     }
     if (!(await hasScriptStarted(ctx, node, stepContext))) {
-      await transfer(copy.files, { user }, archive)
-      await transfer(copy.unitFiles, 'root', unitArchive)
+      await transferFiles(copy.files, { user }, archive)
+      await transferFiles(copy.unitFiles, 'root', unitArchive)
     }
     const script = withVariables(unpackScript, {
       ...{ user, dataDir, archive, unitArchive, unit: getServer(ctx, node).unit },

@@ -28,8 +28,8 @@ export async function describeClients(ctx: ClusterContext, node: NodeName): Prom
   )
   const options = { runAs: 'root', args, timeoutMs: 30_000 } as const
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'listing its clients', listClientsScript, options)
-  const addresses = new Set(output.match(/^([\dA-F]{8}|[\dA-F]{32})$/gm)?.map(decodeAddress))
-  return addresses.size > 0 ? [`${node} has clients on ${formatShortList([...addresses].toSorted())}.`] : []
+  const clientAddresses = new Set(output.match(/^([\dA-F]{8}|[\dA-F]{32})$/gm)?.map(decodeAddress))
+  return clientAddresses.size > 0 ? [`${node} has clients on ${formatShortList([...clientAddresses].toSorted())}.`] : []
 }
 
 /** @throws DcosctlError REFUSED unless the member `witness` has tried it in vain */

@@ -14,21 +14,21 @@ import { formatGroupKeys, formatServerLine, formatServerList } from '../../../pl
 const listKeyPattern = /^(server|group|weight)\.\d+$/
 
 /** Leaves alone each line that says the same already, such as a server's own with 0.0.0.0. */
-export function listServerListEdits(settings: ZooSettings, list: ServerList): readonly string[] {
+export function listServerListEdits(settings: ZooSettings, newList: ServerList): readonly string[] {
   const oldServers = parseZooCfgServers(settings)
-  const groupKeys = formatGroupKeys(list)
-  const isKept = (key: string): boolean =>
+  const groupKeys = formatGroupKeys(newList)
+  const isKeyKept = (key: string): boolean =>
     groupKeys.has(key) ||
-    list.some(
+    newList.some(
       ({ id }) => key === `server.${id}` || (key === `weight.${id}` && settings.get(key) === '1' && groupKeys.size > 0),
     )
   // The line of a server that is alone was never used, and may say localhost.
-  const changedServers = list.filter(
+  const changedServers = newList.filter(
     ({ id, isObserver }) =>
       oldServers.length === 1 || !oldServers.some(old => old.id === id && old.isObserver === isObserver),
   )
   return [
-    ...[...settings.keys()].filter(key => listKeyPattern.test(key) && !isKept(key)),
+    ...[...settings.keys()].filter(key => listKeyPattern.test(key) && !isKeyKept(key)),
     ...changedServers.map(formatServerLine),
     ...[...groupKeys].flatMap(([key, value]) => (settings.get(key) === value ? [] : `${key}=${value}`)),
   ]
@@ -36,30 +36,30 @@ export function listServerListEdits(settings: ZooSettings, list: ServerList): re
 
 /** A standalone server starts without these. The values are those of ZooKeeper's sample file. */
 export const listMissingQuorumSettings = (settings: ZooSettings): readonly string[] =>
-  Object.entries({ initLimit: 10, syncLimit: 5 }).flatMap(([key, value]) =>
-    settings.has(key) ? [] : `${key}=${value}`,
+  Object.entries({ initLimit: 10, syncLimit: 5 }).flatMap(([key, defaultValue]) =>
+    settings.has(key) ? [] : `${key}=${defaultValue}`,
   )
 
 /** ZooKeeper takes the version of a list from the name of its file. With the donor's, no other list replaces it. */
-export const getNewDynamicFile = (config: string, { dynamicConfig }: ZookeeperSetup): string | undefined =>
-  dynamicConfig && `${dirname(config)}/${basename(dynamicConfig)}`
+export const getNewDynamicFile = (configPath: string, { dynamicConfig }: ZookeeperSetup): string | undefined =>
+  dynamicConfig && `${dirname(configPath)}/${basename(dynamicConfig)}`
 
 /** Returns the edits for a copy of the donor's zoo.cfg. With a `dynamicFile`, the list goes there. */
 export function listFirstStartEdits(
-  settings: ZooSettings,
-  list: ServerList,
+  donorSettings: ZooSettings,
+  serverList: ServerList,
   address: string,
   dynamicFile: string | undefined,
 ): readonly string[] {
-  const ownAddresses = [...settings].flatMap(([key, host]) =>
+  const addressEdits = [...donorSettings].flatMap(([key, host]) =>
     /(PortAddress|\.serverAddress|\.httpHost)$/.test(key) && !isWildcardAddress(host) && !isLoopbackHost(host)
       ? `${key}=${address}`
       : [],
   )
   return [
     'peerType',
-    ...ownAddresses,
-    ...[...settings.keys()].filter(key => listKeyPattern.test(key)),
-    ...(dynamicFile ? [`dynamicConfigFile=${dynamicFile}`] : formatServerList(list)),
+    ...addressEdits,
+    ...[...donorSettings.keys()].filter(key => listKeyPattern.test(key)),
+    ...(dynamicFile ? [`dynamicConfigFile=${dynamicFile}`] : formatServerList(serverList)),
   ]
 }

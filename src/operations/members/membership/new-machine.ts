@@ -43,10 +43,10 @@ export async function identifyMachine(ctx: ClusterContext, host: string, donor: 
   const { port, user, jump } = getEnsembleMember(ctx, donor)
   const pool = openOtherHost(ctx.file, { name: host, address: host, host, port, user, jump }, process.env)
   try {
-    const machine = await pool.host(host)
+    const machineHost = await pool.host(host)
     const [{ addresses }, hostname, resolved] = await Promise.all([
-      listZookeeperProcesses(machine, 'login'),
-      readHostName(machine),
+      listZookeeperProcesses(machineHost, 'login'),
+      readHostName(machineHost),
       resolveOnMember(ctx, donor, host),
     ])
     const address = [resolved ?? '', ...addresses].find(candidate => isIPv4(candidate) && addresses.includes(candidate))
@@ -67,17 +67,17 @@ async function inspectMachine(
   ctx: ClusterContext,
   node: NodeName,
   jar = '',
-  programs: readonly string[] = [],
+  programPaths: readonly string[] = [],
 ): Promise<KeyValues> {
   const { dataDir, dataLogDir = dataDir, clientPort } = getEnsembleMember(ctx, node)
-  const options = {
+  const scriptOptions = {
     runAs: 'root',
     variables: { dataDir, dataLogDir, jar, clientPort },
-    args: programs,
+    args: programPaths,
     timeoutMs: 30_000,
   } as const
   return parseKeyValues(
-    await runScriptOrThrow(await ctx.hosts.host(node), 'looking for ZooKeeper', inspectScript, options),
+    await runScriptOrThrow(await ctx.hosts.host(node), 'looking for ZooKeeper', inspectScript, scriptOptions),
   )
 }
 
@@ -97,29 +97,29 @@ export async function planNewMachine(
   peerHosts: readonly string[],
   install: InstallCommand | undefined,
 ): Promise<NewMachine> {
-  const machine = await inspectMachine(ctx, node, jar, programs)
-  const addresses = await Promise.all(peerHosts.map(host => resolveOnMember(ctx, node, host)))
-  const unknownHosts = peerHosts.filter((_, index) => addresses[index] === undefined)
+  const machineFacts = await inspectMachine(ctx, node, jar, programs)
+  const peerAddresses = await Promise.all(peerHosts.map(peerHost => resolveOnMember(ctx, node, peerHost)))
+  const unresolvedHosts = peerHosts.filter((_, index) => peerAddresses[index] === undefined)
   const missingSoftware = install
     ? []
     : omitFalse(
-        !machine.value('java') && 'Java',
-        !machine.value('jar') && programs.length === 0 && "ZooKeeper's package",
+        !machineFacts.value('java') && 'Java',
+        !machineFacts.value('jar') && programs.length === 0 && "ZooKeeper's package",
       )
-  const signsOfUse = listSignsOfUse(machine)
+  const signsOfUse = listSignsOfUse(machineFacts)
   const problems = omitFalse(
     ...signsOfUse,
     missingSoftware.length > 0 && `it lacks ${formatFullList(missingSoftware)}`,
-    machine.all.has('programs') && `${machine.value('programs')} has other programs than the members`,
-    !machine.value('systemd') && 'it has no systemd',
-    unknownHosts.length > 0 && `it knows no address of ${formatFullList(unknownHosts)}`,
+    machineFacts.all.has('programs') && `${machineFacts.value('programs')} has other programs than the members`,
+    !machineFacts.value('systemd') && 'it has no systemd',
+    unresolvedHosts.length > 0 && `it knows no address of ${formatFullList(unresolvedHosts)}`,
   )
   if (problems.length > 0)
     throw refusedError(
       `${node} can't become a member: ${problems.join('; ')}.`,
       ...omitFalse(
         signsOfUse.length > 0 && emptyingSuggestion,
-        unknownHosts.length > 0 && 'add those names to DNS, or to /etc/hosts there',
+        unresolvedHosts.length > 0 && 'add those names to DNS, or to /etc/hosts there',
       ),
       ...omitFalse(missingSoftware.length > 0 && suggest`say how that is installed:  --install-command COMMAND`),
     )
@@ -127,7 +127,7 @@ export async function planNewMachine(
   return {
     node,
     install,
-    copy: { ...copy, requiredFiles, files: [...(machine.value('jar') ? [] : programs), ...copy.files] },
+    copy: { ...copy, requiredFiles, files: [...(machineFacts.value('jar') ? [] : programs), ...copy.files] },
   }
 }
 
@@ -140,12 +140,12 @@ export const machineIsEmptyCheck: GateCheck<'machine-is-empty'> = async ({ node 
 
 export const machineHasFilesCheck: GateCheck<'machine-has-files'> = async ({ node, paths }, ctx) => {
   const { runAs: user } = getEnsembleMember(ctx, node)
-  const missingPaths = await listUnreadable(ctx, node, paths, { user })
+  const unreadablePaths = await listUnreadable(ctx, node, paths, { user })
   const wanted = `files that ${user} can read`
-  if (missingPaths.length === 0) return { well: true, saw: wanted, wanted }
+  if (unreadablePaths.length === 0) return { well: true, saw: wanted, wanted }
   return {
     well: false,
-    saw: `${user} can't read ${formatFullList(missingPaths)}`,
+    saw: `${user} can't read ${formatFullList(unreadablePaths)}`,
     wanted,
     remedy: `put them on ${node}`,
   }
@@ -158,7 +158,7 @@ async function listUnreadable(
   runAs: RunAs,
 ): Promise<readonly string[]> {
   const script = 'for path; do [ -r "$path" ] || echo "$path"; done'
-  const options = { runAs, args: paths, timeoutMs: 30_000 }
-  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking for key files', script, options)
+  const scriptOptions = { runAs, args: paths, timeoutMs: 30_000 }
+  const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking for key files', script, scriptOptions)
   return paths.filter(path => output.split('\n').includes(path))
 }

@@ -47,14 +47,14 @@ export async function planChanges(
   { roles, setups, donor }: EnsembleSurvey,
   { start, changes, title, edits, newMachines }: Changes,
   flags: MembershipFlags,
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan> {
   const versions = roles.flatMap(({ version }) => version ?? [])
   const isVersion34 = versions.some(countsUnlistedFollowers)
   // Files that are edited already have that risk, and the restarts end it.
-  const isByHand = changes.some(({ kind }) => kind === 'apply')
+  const isEditedByHand = changes.some(({ kind }) => kind === 'apply')
   const moves = orderMembershipChanges(
-    { ...start, canReconfig: start.canReconfig && !isVersion34, countsUnlisted: isVersion34 && !isByHand },
+    { ...start, canReconfig: start.canReconfig && !isVersion34, countsUnlisted: isVersion34 && !isEditedByHand },
     changes,
   )
   const restartedNodes = [...setups.keys()].filter(node =>
@@ -67,8 +67,8 @@ export async function planChanges(
       suggest`upgrade first; see:  dcosctl upgrade --help`,
     )
 
-  const list = changes.reduce(getListAfter, start.list)
-  const leavers = listNames(start.list).filter(node => !listNames(list).includes(node))
+  const finalList = changes.reduce(getListAfter, start.list)
+  const leavers = listNames(start.list).filter(node => !listNames(finalList).includes(node))
   const unreachableNodes = leavers.filter(node => !ctx.setupAtLogin?.has(node))
   for (const server of start.list)
     if (unreachableNodes.includes(server.name)) await assertServerIsDead(ctx, donor, server)
@@ -90,16 +90,16 @@ export async function planChanges(
       suggestions: [],
     },
   )
-  const accept = createRiskAcceptanceChecker(flags, userName)
+  const requireAccepted = createRiskAcceptanceChecker(flags, operatorName)
   const standalone = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
-  const options = {
+  const rolloutOptions = {
     cluster: ctx.file.cluster,
     timeouts: getGateTimeouts(ctx.file),
-    accepted: flags.plan ? [] : risks.map(({ name, text, suggestions }) => accept(name, text, ...suggestions)),
+    accepted: flags.plan ? [] : risks.map(({ name, text, suggestions }) => requireAccepted(name, text, ...suggestions)),
     withoutUnit: [...setups.keys()].filter(node => getEnsembleMember(ctx, node).unit === undefined),
   }
-  const followUps = [
-    ...describeNewList(ctx, start.list, list),
+  const followUpNotes = [
+    ...describeNewList(ctx, start.list, finalList),
     ...[...new Set(leavers.map(node => describeLeaver(ctx, node, unreachableNodes.includes(node))))].map(changeNote),
   ]
   const notes = omitFalse<Note>(
@@ -109,8 +109,8 @@ export async function planChanges(
         `An empty machine at the address of ${node} would need no new list: \`dcosctl node replace ${node}\`.`,
       ),
     ),
-    ...describeListEdits(start.list, list),
-    ...followUps,
+    ...describeListEdits(start.list, finalList),
+    ...followUpNotes,
     ...newMachines.map(
       ({ node, copy }) =>
         copy.requiredFiles.length > 0 &&
@@ -118,22 +118,22 @@ export async function planChanges(
           `The run waits until ${node} has these, which are never copied: ${formatFullList(copy.requiredFiles)}.`,
         ),
     ),
-    !isByHand && changeNote('If Ansible or Puppet writes zoo.cfg, pause it, and make the change there too.'),
+    !isEditedByHand && changeNote('If Ansible or Puppet writes zoo.cfg, pause it, and make the change there too.'),
     ...(restartedNodes.length === 0 ? [stopNote('No server that stays is restarted.')] : []),
-    ...buildMemberRolloutNotes(options).slice(restartedNodes.length === 0 || moves.some(causesOutage) ? 1 : 0),
+    ...buildMemberRolloutNotes(rolloutOptions).slice(restartedNodes.length === 0 || moves.some(causesOutage) ? 1 : 0),
     isVersion34 &&
-      isByHand &&
+      isEditedByHand &&
       'A leader of 3.4 counts followers that its list lacks, so finish this run without delay.',
     flags.reason !== undefined && `Reason: ${flags.reason}`,
     describeRoles(roles),
     ...(await describeLeftOutTrials(ctx, restartedNodes)),
   )
   const plan = buildMembershipPlan(moves, {
-    ...{ ...options, title, notes, donor, newMachines, unreachableNodes, standalone },
+    ...{ ...rolloutOptions, title, notes, donor, newMachines, unreachableNodes, standalone },
     edits: new Map([...edits, ...(standalone ? [[standalone, { id: 1 }] as const] : [])]),
     backup: [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))],
   })
-  const reportNotes = followUps.map(getNoteText)
+  const reportNotes = followUpNotes.map(getNoteText)
   return addSigningKeyNoteToPlan(ctx, await prepareClusterFileEdits(ctx, { ...plan, reportNotes }))
 }
 
@@ -146,8 +146,8 @@ export function describeListEdits(oldList: ServerList, newList: ServerList): rea
 }
 
 function describeNewList(ctx: ClusterContext, oldList: ServerList, newList: ServerList): readonly Note[] {
-  const [oldString, newString] = [oldList, newList].map(list =>
-    list
+  const [oldConnectString, newConnectString] = [oldList, newList].map(serverList =>
+    serverList
       .map(
         ({ name, host, clientHost = ctx.setupAtLogin?.get(name)?.clientHost ?? host }) =>
           `${formatHost(isWildcardAddress(clientHost) ? host : clientHost)}:${getEnsembleMember(ctx, name).clientPort}`,
@@ -156,8 +156,8 @@ function describeNewList(ctx: ClusterContext, oldList: ServerList, newList: Serv
   )
   const voterCount = listVoters(newList).length
   return omitFalse(
-    oldString !== newString && `Old connection string: ${oldString}`,
-    oldString !== newString && `New connection string: ${newString}`,
+    oldConnectString !== newConnectString && `Old connection string: ${oldConnectString}`,
+    oldConnectString !== newConnectString && `New connection string: ${newConnectString}`,
     voterCount % 2 === 0 &&
       !hasGroups(newList) &&
       `Warning: ${voterCount} voters survive no more failures than ${voterCount - 1}.`,

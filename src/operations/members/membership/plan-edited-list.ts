@@ -45,8 +45,8 @@ async function findEditedSetup(ctx: ClusterContext): Promise<ZookeeperSetup | un
     const setup = ctx.setupAtLogin?.get(name)
     if (!setup || setup.pendingEdit !== undefined) continue
     const { servers } = setup
-    const hasNewRole = servers.some(line =>
-      members.some(({ id, observer = false }) => id === line.id && observer !== line.isObserver),
+    const hasNewRole = servers.some(serverLine =>
+      members.some(({ id, observer = false }) => id === serverLine.id && observer !== serverLine.isObserver),
     )
     if (hasNewRole || describeSettingsDifference(setup, members) !== undefined) return setup
     // The cluster file has no groups.
@@ -62,80 +62,80 @@ async function findEditedSetup(ctx: ClusterContext): Promise<ZookeeperSetup | un
 export async function planEditedList(
   ctx: ClusterContext,
   flags: MembershipFlags,
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan | undefined> {
   const { members = [], cluster } = ctx.file
   const editedSetup = await findEditedSetup(ctx)
   if (!editedSetup) return undefined
   const { servers } = editedSetup
   const keptLines = listKnownServers(editedSetup, members)
-  const leavers = members.filter(({ id }) => !keptLines.some(line => line.id === id)).map(({ name }) => name)
-  const survey = await surveyEnsemble(ctx, leavers)
-  const stayers = [...survey.setups].filter(([node]) => !leavers.includes(node))
+  const leavingNodes = members.filter(({ id }) => !keptLines.some(server => server.id === id)).map(({ name }) => name)
+  const survey = await surveyEnsemble(ctx, leavingNodes)
+  const stayers = [...survey.setups].filter(([node]) => !leavingNodes.includes(node))
   if (stayers.some(([, setup]) => !haveSameRoles(setup.servers, servers)))
     throw refusedError(
       `The files disagree: ${stayers.map(([node, setup]) => `${node} has ${describeServerRoles(setup.servers)}`).join('; ')}.`,
       'give all members the same list, and repeat this command',
       'after an abandoned `node add` or `node remove`, repeat that one',
     )
-  const movedLine = servers.find(line => !keptLines.includes(line) && members.some(({ id }) => id === line.id))
+  const movedLine = servers.find(server => !keptLines.includes(server) && members.some(({ id }) => id === server.id))
   if (movedLine)
     throw refusedError(
       `The files give server.${movedLine.id} the new host ${movedLine.host}. During the restarts, two machines could use that vote.`,
-      suggest`undo the edit, and:  dcosctl node replace ${leavers.slice(0, 1)} --with ${movedLine.host}`,
+      suggest`undo the edit, and:  dcosctl node replace ${leavingNodes.slice(0, 1)} --with ${movedLine.host}`,
       prefixSuggestion('if it is the same machine, ', suggestRenewingMembers(getEnsembleMember(ctx, survey.donor))),
     )
 
-  const fileList = survey.list.map(server => ({
+  const savedList = survey.list.map(server => ({
     ...server,
     isObserver: getEnsembleMember(ctx, server.name).observer === true,
   }))
-  const runningLists = new Map(
+  const runningListByNode = new Map(
     await Promise.all([...survey.setups.keys()].map(async node => [node, await findRunningList(ctx, node)] as const)),
   )
-  const getRunning = (node: NodeName, known: ServerList): ServerList => {
-    const lines = runningLists.get(node)
-    return lines ? nameServerLines(lines, known) : fileList
+  const getRunning = (node: NodeName, knownServers: ServerList): ServerList => {
+    const runningServers = runningListByNode.get(node)
+    return runningServers ? nameServerLines(runningServers, knownServers) : savedList
   }
-  for (const [node] of stayers) assertSafeInOneRound(getRunning(node, fileList), nameServerLines(servers, fileList))
+  for (const [node] of stayers) assertSafeInOneRound(getRunning(node, savedList), nameServerLines(servers, savedList))
 
-  const joiners = await Promise.all(
+  const joiningServers = await Promise.all(
     servers.filter(line => !keptLines.includes(line)).map(line => findStartedServer(ctx, line, servers, survey.donor)),
   )
-  const known = [...fileList, ...joiners.map(({ server }) => server)]
+  const known = [...savedList, ...joiningServers.map(({ server }) => server)]
   const list = nameServerLines(servers, known)
   const listsByNode = new Map<NodeName, readonly ServerList[]>([
     ...[...survey.setups].map(
       ([node, setup]) => [node, [getRunning(node, known), nameServerLines(setup.servers, known)]] as const,
     ),
-    ...joiners.map(({ server }) => [server.name, [list]] as const),
+    ...joiningServers.map(({ server }) => [server.name, [list]] as const),
   ])
-  const edits = new Map<NodeName, MemberEdit>(joiners.map(({ server, edit }) => [server.name, edit]))
+  const edits = new Map<NodeName, MemberEdit>(joiningServers.map(({ server, edit }) => [server.name, edit]))
   for (const { name, isObserver } of list)
-    if (fileList.some(old => old.name === name && old.isObserver !== isObserver))
+    if (savedList.some(oldServer => oldServer.name === name && oldServer.isObserver !== isObserver))
       edits.set(name, { observer: isObserver })
   const runningList = getRunning(survey.donor, known)
-  const oldList = fileList.map(server => runningList.find(({ name }) => name === server.name) ?? server)
-  const change = {
+  const oldList = savedList.map(server => runningList.find(({ name }) => name === server.name) ?? server)
+  const listChange = {
     start: { list: oldList, listsByNode, canReconfig: false },
     changes: [{ kind: 'apply', list }] as const,
   }
   return planChanges(
     ctx,
     survey,
-    { ...change, title: `Apply the edited list of servers of ${cluster.name}`, edits, newMachines: [] },
+    { ...listChange, title: `Apply the edited list of servers of ${cluster.name}`, edits, newMachines: [] },
     flags,
-    userName,
+    operatorName,
   )
 }
 
 function assertSafeInOneRound(runningList: ServerList, newList: ServerList): void {
   if (listVoters(newList).length <= maxVoters && doQuorumsOverlap([runningList, newList])) return
-  const edits = describeListEdits(runningList, newList).map(getNoteText)
+  const editTexts = describeListEdits(runningList, newList).map(getNoteText)
   throw refusedError(
     [
       'The files differ so much from what runs that restarts could form two quorums:',
-      ...edits.map(edit => `  ${edit}`),
+      ...editTexts.map(editText => `  ${editText}`),
     ],
     'undo the edit now, before a server restarts, and stop the new servers',
     'then add one voter at a time, remove one at a time, and change a weight by 1; repeat this command after each edit',
@@ -145,14 +145,14 @@ function assertSafeInOneRound(runningList: ServerList, newList: ServerList): voi
 /** A server that serves has the data, so its vote may count. */
 async function findStartedServer(
   ctx: ClusterContext,
-  line: ZooCfgServer,
-  servers: readonly ZooCfgServer[],
+  serverLine: ZooCfgServer,
+  editedServers: readonly ZooCfgServer[],
   donor: NodeName,
 ): Promise<{ readonly server: ListedServer; readonly edit: MemberEdit }> {
-  const { id, host, isObserver: observer } = line
+  const { id, host, isObserver: observer } = serverLine
   const refuse = (problem: string): never => {
     throw refusedError(
-      `The files have the new line ${formatServerLine(toListedServer(host, line))}, but ${problem.replace(/\.$/, '')}.`,
+      `The files have the new line ${formatServerLine(toListedServer(host, serverLine))}, but ${problem.replace(/\.$/, '')}.`,
       `set up ZooKeeper there like on ${donor}, with myid ${id} and the same list; start it, and repeat this command`,
       suggest`or undo the edit, and let dcosctl do all that:  dcosctl node add ${host}`,
     )
@@ -161,7 +161,7 @@ async function findStartedServer(
   const sshHost = getEnsembleMember(ctx, donor).host ? host : ((await resolveOnMember(ctx, donor, host)) ?? host)
   const { name, address } = await identifyMachine(ctx, sshHost, donor).catch(error => refuse(errorMessage(error)))
   const { members = [] } = ctx.file
-  if (members.some(member => member.name === name)) refuse(`that machine is ${name}`)
+  if (members.some(existingMember => existingMember.name === name)) refuse(`that machine is ${name}`)
   const edit = {
     donor,
     address,
@@ -170,12 +170,12 @@ async function findStartedServer(
     ...(host !== address && { knownAs: [host] }),
     observer,
   }
-  const member = applyMemberEdit(members, name, edit)
-  ctx.setChangingMember?.(member)
+  const newMember = applyMemberEdit(members, name, edit)
+  ctx.setChangingMember?.(newMember)
   if (!(await sortMembersByRole(ctx, [name])).every(isServing)) refuse('ZooKeeper does not serve there')
   const setup = await inspectMemberHost(ctx, name).catch(error => refuse(errorMessage(error)))
-  const mismatches = await compareWithMember(await ctx.hosts.host(name), 'root', member, setup)
+  const mismatches = await compareWithMember(await ctx.hosts.host(name), 'root', newMember, setup)
   if (mismatches.length > 0) refuse(mismatches.join('; '))
-  if (!haveSameRoles(setup.servers, servers)) refuse(`its own file has ${describeServerRoles(setup.servers)}`)
-  return { server: toListedServer(name, line), edit }
+  if (!haveSameRoles(setup.servers, editedServers)) refuse(`its own file has ${describeServerRoles(setup.servers)}`)
+  return { server: toListedServer(name, serverLine), edit }
 }

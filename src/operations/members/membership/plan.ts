@@ -43,12 +43,12 @@ interface Joiner {
 export async function planMembershipChange(
   ctx: ClusterContext,
   request: MembershipRequest,
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan> {
   if (!request.reason && !request.plan)
     throw usageError('A change of members needs a reason, for the journal.', suggest`say why:  --reason '…'`)
   const { members = [] } = ctx.file
-  const names = request.remove.map(name => findMemberName(ctx, name) ?? name)
+  const names = request.remove.map(memberAlias => findMemberName(ctx, memberAlias) ?? memberAlias)
   const leavers = names.length > 0 ? await resolveNodeSelection(ctx, { names }) : []
   const survey = await surveyEnsemble(ctx, leavers)
   const { setups, list } = survey
@@ -84,14 +84,14 @@ export async function planMembershipChange(
     edits: new Map(joiners.flatMap(({ change, edit }) => (edit ? [[change.server.name, edit] as const] : []))),
   }
   const newMachines = await planNewMachines(ctx, survey, [...change.edits.keys()], request['install-command'])
-  return planChanges(ctx, survey, { ...change, newMachines }, request, userName)
+  return planChanges(ctx, survey, { ...change, newMachines }, request, operatorName)
 }
 
-function describeChange(joiners: readonly NodeName[], leavers: readonly NodeName[], cluster: string): string {
-  const [added, removed] = [formatFullList(joiners), formatFullList(leavers)]
-  if (leavers.length === 0) return `Add ${added} to ${cluster}`
-  if (joiners.length === 0) return `Remove ${removed} from ${cluster}`
-  return `Replace ${removed} of ${cluster} with ${added === removed ? 'an empty machine' : added}`
+function describeChange(joinerNames: readonly NodeName[], leaverNames: readonly NodeName[], cluster: string): string {
+  const [addedText, removedText] = [formatFullList(joinerNames), formatFullList(leaverNames)]
+  if (leaverNames.length === 0) return `Add ${addedText} to ${cluster}`
+  if (joinerNames.length === 0) return `Remove ${removedText} from ${cluster}`
+  return `Replace ${removedText} of ${cluster} with ${addedText === removedText ? 'an empty machine' : addedText}`
 }
 
 const findMemberName = ({ file: { members = [] } }: ClusterContext, alias: string): NodeName | undefined =>
@@ -101,20 +101,20 @@ async function findJoiners(
   ctx: ClusterContext,
   { list, setups, donor }: EnsembleSurvey,
   request: MembershipRequest,
-  replaced: ListedServer | undefined,
+  replacedServer: ListedServer | undefined,
 ): Promise<readonly Joiner[]> {
-  const donorLine = list.find(({ name }) => name === donor)
-  if (request.add.length === 0 || !donorLine) return []
+  const donorServer = list.find(({ name }) => name === donor)
+  if (request.add.length === 0 || !donorServer) return []
   const { members = [] } = ctx.file
-  const { isObserver, group, weight } = replaced ?? chooseRole(list, request)
-  const firstId = 1 + Math.max(...list.map(({ id }) => id), ...(await listEarlierIds(ctx)))
-  const joiners = new Map<NodeName, Joiner>()
+  const { isObserver, group, weight } = replacedServer ?? chooseRole(list, request)
+  const firstFreeId = 1 + Math.max(...list.map(({ id }) => id), ...(await listEarlierIds(ctx)))
+  const joinerByName = new Map<NodeName, Joiner>()
   for (const host of request.add) {
     const { name, address } =
       ctx.nodes.get(findMemberName(ctx, host) ?? '') ?? (await identifyMachine(ctx, host, donor))
     const listed = list.find(server => server.name === name)
-    const id = firstId + joiners.size
-    if (listed && listed === replaced) {
+    const id = firstFreeId + joinerByName.size
+    if (listed && listed === replacedServer) {
       if (setups.has(name))
         throw refusedError(
           `${name} serves, so it is no empty machine.`,
@@ -122,51 +122,51 @@ async function findJoiners(
           suggest`or give it the data of the others:  dcosctl restore --only zookeeper --node ${name}`,
         )
       ctx.setChangingMember?.(applyMemberEdit(members, name, { donor }))
-      joiners.set(name, { change: { kind: 'refill', server: listed, unusedId: id }, edit: { donor } })
+      joinerByName.set(name, { change: { kind: 'refill', server: listed, unusedId: id }, edit: { donor } })
     } else if (listed) {
       // An abandoned run may have left it in some lists, as an observer, or with the weight 0.
-      const observes = members.some(member => member.name === name && member.observer)
+      const shouldObserve = members.some(member => member.name === name && member.observer)
       const server = {
         ...listed,
-        isObserver: observes,
-        ...((listed.isObserver || (listed.group === 0 && listed.weight === 0)) && !observes && { group, weight }),
+        isObserver: shouldObserve,
+        ...((listed.isObserver || (listed.group === 0 && listed.weight === 0)) && !shouldObserve && { group, weight }),
       }
-      const hasRole = (line: ZooCfgServer) =>
-        line.id === server.id && line.isObserver === observes && line.weight === server.weight
+      const hasRole = (serverLine: ZooCfgServer) =>
+        serverLine.id === server.id && serverLine.isObserver === shouldObserve && serverLine.weight === server.weight
       if (setups.has(name) && list.length > 1 && ![...setups.values()].every(({ servers }) => servers.some(hasRole)))
-        joiners.set(name, { change: { kind: 'add', server }, edit: undefined })
-    } else if (!joiners.has(name)) {
-      const edit = { donor, address, ...(host !== address && { host }), id, observer: isObserver }
-      ctx.setChangingMember?.(applyMemberEdit(members, name, edit))
+        joinerByName.set(name, { change: { kind: 'add', server }, edit: undefined })
+    } else if (!joinerByName.has(name)) {
+      const memberEdit = { donor, address, ...(host !== address && { host }), id, observer: isObserver }
+      ctx.setChangingMember?.(applyMemberEdit(members, name, memberEdit))
       // A server listens where its own name leads, which is 127.0.1.1 on many machines.
       const addresses = await Promise.all([...setups.keys(), name].map(node => resolveOnMember(ctx, node, host)))
-      const isNameUsable = host !== address && addresses.every(resolved => resolved === address)
-      const server = moveServer({ ...donorLine, name, id, isObserver, group, weight }, isNameUsable ? host : address)
-      joiners.set(name, {
+      const isNameUsable = host !== address && addresses.every(resolvedAddress => resolvedAddress === address)
+      const server = moveServer({ ...donorServer, name, id, isObserver, group, weight }, isNameUsable ? host : address)
+      joinerByName.set(name, {
         change: { kind: 'add', server },
-        edit: { ...edit, ...(isNameUsable && { knownAs: [host] }) },
+        edit: { ...memberEdit, ...(isNameUsable && { knownAs: [host] }) },
       })
     }
   }
-  if (joiners.size > 0) return [...joiners.values()]
+  if (joinerByName.size > 0) return [...joinerByName.values()]
   throw refusedError(
     `The ensemble has ${formatFullList(request.add)} already.`,
-    replaced
-      ? suggest`only remove the old server:  dcosctl node remove ${replaced.name}`
+    replacedServer
+      ? suggest`only remove the old server:  dcosctl node remove ${replacedServer.name}`
       : suggest`if an empty machine has its address:  dcosctl node replace ${request.add.slice(0, 1)}`,
   )
 }
 
 type Role = Pick<ListedServer, 'isObserver' | 'group' | 'weight'>
 
-function chooseRole(list: ServerList, { observer = false, group }: MembershipRequest): Role {
-  const groups = [...new Set(listVoters(list).map(server => server.group))]
-  const chosenGroup = group ?? (groups.length === 1 || observer ? groups[0] : undefined)
-  if (chosenGroup !== undefined && groups.includes(chosenGroup))
+function chooseRole(servers: ServerList, { observer = false, group }: MembershipRequest): Role {
+  const groupIds = [...new Set(listVoters(servers).map(server => server.group))]
+  const chosenGroup = group ?? (groupIds.length === 1 || observer ? groupIds[0] : undefined)
+  if (chosenGroup !== undefined && groupIds.includes(chosenGroup))
     return { isObserver: observer, group: chosenGroup, weight: 1 }
-  if (groups.length === 1) throw usageError('This ensemble has no groups to choose from.', 'leave out --group')
+  if (groupIds.length === 1) throw usageError('This ensemble has no groups to choose from.', 'leave out --group')
   throw usageError(
-    `A voter must be in one of the groups ${formatFullList(groups.map(String))}.`,
+    `A voter must be in one of the groups ${formatFullList(groupIds.map(String))}.`,
     suggest`name it:  --group N`,
   )
 }
@@ -185,12 +185,12 @@ async function planNewMachines(
   ctx: ClusterContext,
   { donor, list, setups }: EnsembleSurvey,
   nodes: readonly NodeName[],
-  command: string | undefined,
+  installCommand: string | undefined,
 ): Promise<readonly NewMachine[]> {
   if (nodes.length === 0) return []
-  const install = command === undefined ? undefined : parseInstallCommand(ctx.file, command)
-  if (install) await readInstallSecrets(ctx.file)
-  const installation = await inspectDonor(ctx, donor)
+  const parsedCommand = installCommand === undefined ? undefined : parseInstallCommand(ctx.file, installCommand)
+  if (parsedCommand) await readInstallSecrets(ctx.file)
+  const donorInstallation = await inspectDonor(ctx, donor)
   const peerHosts = list.flatMap(({ name, host }) => (setups.has(name) ? host : []))
-  return Promise.all(nodes.map(node => planNewMachine(ctx, node, installation, peerHosts, install)))
+  return Promise.all(nodes.map(node => planNewMachine(ctx, node, donorInstallation, peerHosts, parsedCommand)))
 }

@@ -24,12 +24,12 @@ interface RunningList {
 
 async function readRunningList(client: BatchClient): Promise<RunningList> {
   await client.sync()
-  const reply = await client.call(opCodes.getData, `getData ${configPath}`, writer =>
-    writer.string(configPath).boolean(false),
+  const reply = await client.call(opCodes.getData, `getData ${configPath}`, requestWriter =>
+    requestWriter.string(configPath).boolean(false),
   )
   const settings = parseZooCfg(reply.buffer()?.toString() ?? '')
-  const [version = '0'] = /^[0-9a-f]{1,16}$/.exec(settings.get('version') ?? '') ?? []
-  return { servers: parseZooCfgServers(settings), version: BigInt(`0x${version}`) }
+  const [versionHex = '0'] = /^[0-9a-f]{1,16}$/.exec(settings.get('version') ?? '') ?? []
+  return { servers: parseZooCfgServers(settings), version: BigInt(`0x${versionHex}`) }
 }
 
 export const fetchRunningList = (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<RunningList> =>
@@ -40,8 +40,8 @@ export const mayReconfig = (ctx: ClusterContext, nodes: readonly NodeName[]): Pr
   withBatchClient(
     ctx,
     client =>
-      client.call(opCodes.setData, `setData ${configPath}`, writer =>
-        writer
+      client.call(opCodes.setData, `setData ${configPath}`, requestWriter =>
+        requestWriter
           .string(configPath)
           .buffer(null)
           .int(2 ** 31 - 1),
@@ -64,24 +64,24 @@ export const reconfigHandler: ActionHandler<'reconfig'> = {
   async perform({ nodes, from, to }, ctx, { signal }) {
     // A new server tells its own list.
     const oldNodes = nodes.filter(node => from.some(({ name }) => name === node))
-    const send = async (client: BatchClient): Promise<void> => {
+    const sendReconfig = async (client: BatchClient): Promise<void> => {
       const { servers, version } = await readRunningList(client)
       if (haveSameRoles(servers, to)) return
       if (!haveSameRoles(servers, from))
         throw new OperationError(`ZooKeeper runs with ${describeServerRoles(servers)}, which the plan does not expect`)
       // Only a request with the whole list may have groups.
-      const newMembers = formatServerList(to).join(',')
-      await client.call(opCodes.reconfig, 'reconfig', writer =>
-        writer.buffer(null).buffer(null).string(newMembers).long(version),
+      const newListText = formatServerList(to).join(',')
+      await client.call(opCodes.reconfig, 'reconfig', requestWriter =>
+        requestWriter.buffer(null).buffer(null).string(newListText).long(version),
       )
     }
     await ignoreMissing(
-      withBatchClient(ctx, send, { masters: oldNodes, signal }),
+      withBatchClient(ctx, sendReconfig, { masters: oldNodes, signal }),
       error => error instanceof ZookeeperConnectionLostError,
     )
-    const query = () => fetchRunningList(ctx, oldNodes).catch(() => undefined)
-    const running = await pollUntil(handOverSeconds, query, answer => answer !== undefined || signal.aborted)
-    if (running && haveSameRoles(running.servers, to)) return `ZooKeeper runs with ${describeServerRoles(to)}`
+    const tryFetchList = () => fetchRunningList(ctx, oldNodes).catch(() => undefined)
+    const runningList = await pollUntil(handOverSeconds, tryFetchList, list => list !== undefined || signal.aborted)
+    if (runningList && haveSameRoles(runningList.servers, to)) return `ZooKeeper runs with ${describeServerRoles(to)}`
     throw new OperationError('ZooKeeper has not confirmed the new list. A resume looks again')
   },
 }

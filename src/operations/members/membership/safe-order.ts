@@ -36,102 +36,102 @@ export type MembershipChange =
 function isSafe(move: MembershipMove): boolean {
   if (move.kind !== 'restart') return true
   const { before, nodes, list } = move
-  const followers = [...before.listsByNode].flatMap(([node, lists]) =>
-    [...lists, ...(nodes.includes(node) ? [list] : [])].some(ownList => isVoter(ownList, node)) ? node : [],
+  const followers = [...before.listsByNode].flatMap(([node, nodeLists]) =>
+    [...nodeLists, ...(nodes.includes(node) ? [list] : [])].some(ownList => isVoter(ownList, node)) ? node : [],
   )
   return doQuorumsOverlap(listLeaderLists(move), before.countsUnlisted ? followers : [])
 }
 
-function addStates(start: Membership, moves: readonly Move[]): readonly MembershipMove[] {
+function addStates(initialMembership: Membership, moves: readonly Move[]): readonly MembershipMove[] {
   return moves
-    .map((move, index) => ({ ...move, before: moves.slice(0, index).reduce(applyMove, start) }))
+    .map((move, index) => ({ ...move, before: moves.slice(0, index).reduce(applyMove, initialMembership) }))
     .filter(({ nodes }) => nodes.length > 0)
 }
 
 /** @throws DcosctlError REFUSED if there is no safe order */
 export function orderMembershipChanges(
-  start: Membership,
+  initialMembership: Membership,
   changes: readonly MembershipChange[],
 ): readonly MembershipMove[] {
-  const leavers = changes.flatMap(change => (change.kind === 'remove' ? change.node : []))
+  const leavingNodes = changes.flatMap(change => (change.kind === 'remove' ? change.node : []))
   const moves: MembershipMove[] = []
-  let state = start
+  let membership = initialMembership
   for (const change of changes) {
-    const list = getListAfter(state.list, change)
-    const routes = listRoutes(state, change, list, leavers).map(route => addStates(state, route))
-    const route = routes.find(candidate => candidate.every(isSafe))
-    if (!route)
+    const list = getListAfter(membership.list, change)
+    const routes = listRoutes(membership, change, list, leavingNodes).map(route => addStates(membership, route))
+    const safeRoute = routes.find(candidate => candidate.every(isSafe))
+    if (!safeRoute)
       throw refusedError(
         'With these groups, weights and lists, restarts could split the ensemble into two quorums.',
         'let dcosctl use reconfig: it needs reconfigEnabled=true, and a login that may write /zookeeper/config',
       )
-    moves.push(...route)
-    state = { ...route.reduce(applyMove, state), list }
+    moves.push(...safeRoute)
+    membership = { ...safeRoute.reduce(applyMove, membership), list }
   }
   return moves
 }
 
-export function getListAfter(list: ServerList, change: MembershipChange): ServerList {
+export function getListAfter(oldList: ServerList, change: MembershipChange): ServerList {
   if (change.kind === 'apply') return change.list
-  return change.kind === 'remove' ? withoutServer(list, change.node) : withServer(list, change.server)
+  return change.kind === 'remove' ? withoutServer(oldList, change.node) : withServer(oldList, change.server)
 }
 
 const asObserver = (server: ListedServer): ListedServer => ({ ...server, isObserver: true })
 
 /** Returns the ways to the new list, the shortest first. */
 function listRoutes(
-  state: Membership,
+  membership: Membership,
   change: MembershipChange,
   list: ServerList,
   allLeavers: readonly NodeName[],
 ): readonly (readonly Move[])[] {
   const joiner = change.kind === 'add' || change.kind === 'refill' ? change.server : undefined
-  const joiners = listNames(joiner ? [joiner] : [])
-  const oldList = joiner ? withoutServer(state.list, joiner.name) : state.list
-  const stayers = listRunning(state).filter(node => listNames(list).includes(node) && !joiners.includes(node))
+  const joinerNames = listNames(joiner ? [joiner] : [])
+  const oldList = joiner ? withoutServer(membership.list, joiner.name) : membership.list
+  const stayers = listRunning(membership).filter(node => listNames(list).includes(node) && !joinerNames.includes(node))
   const restart = (nodes: readonly NodeName[], newList: ServerList): Move => ({ kind: 'restart', nodes, list: newList })
-  const promote: Move = { ...restart(joiners, list), isPromotion: true }
-  const start = (firstList: ServerList): Move => ({
+  const promoteMove: Move = { ...restart(joinerNames, list), isPromotion: true }
+  const buildStart = (firstList: ServerList): Move => ({
     kind: 'start',
-    nodes: joiners.filter(node => !state.listsByNode.has(node)),
+    nodes: joinerNames.filter(node => !membership.listsByNode.has(node)),
     list: firstList,
   })
-  assertCanServe(change.kind === 'refill' ? oldList : list, [...stayers, ...joiners])
+  assertCanServe(change.kind === 'refill' ? oldList : list, [...stayers, ...joinerNames])
   if (change.kind === 'refill')
-    return [[start(withServer(list, { ...asObserver(change.server), id: change.unusedId })), promote]]
+    return [[buildStart(withServer(list, { ...asObserver(change.server), id: change.unusedId })), promoteMove]]
   // A server that is alone takes no observer. But the new one is no quorum without it.
-  if (oldList.length === 1) return [[start(list), restart(stayers, list)]]
+  if (oldList.length === 1) return [[buildStart(list), restart(stayers, list)]]
 
-  const leavers = listNames(oldList).filter(node => !listNames(list).includes(node))
-  const fill = joiner ? [start(withServer(oldList, asObserver(joiner)))] : []
-  const retire: Move = { kind: 'retire', nodes: leavers, list }
-  if (state.canReconfig && isQuorum(list, stayers))
-    return [[...fill, { kind: 'reconfig', nodes: [...stayers, ...joiners], list }, retire]]
+  const leavingNodes = listNames(oldList).filter(node => !listNames(list).includes(node))
+  const observerStarts = joiner ? [buildStart(withServer(oldList, asObserver(joiner)))] : []
+  const retireMove: Move = { kind: 'retire', nodes: leavingNodes, list }
+  if (membership.canReconfig && isQuorum(list, stayers))
+    return [[...observerStarts, { kind: 'reconfig', nodes: [...stayers, ...joinerNames], list }, retireMove]]
 
-  const downNodes = listNames(list).filter(node => ![...stayers, ...joiners, ...allLeavers].includes(node))
+  const downNodes = listNames(list).filter(node => ![...stayers, ...joinerNames, ...allLeavers].includes(node))
   if (downNodes.length > 0)
     throw refusedError(
       `Every member must get the new list, and ZooKeeper does not serve on ${formatFullList(downNodes)}.`,
       suggest`bring it back, or put an empty machine at its address, and then:  dcosctl node replace ${downNodes.slice(0, 1)}`,
-      suggest`or remove it first:  dcosctl node remove ${[...downNodes, ...allLeavers.filter(node => !state.listsByNode.has(node))]}`,
+      suggest`or remove it first:  dcosctl node remove ${[...downNodes, ...allLeavers.filter(node => !membership.listsByNode.has(node))]}`,
     )
-  const rollOut = [...(joiner?.isObserver ? [] : [promote]), restart(stayers, list)]
-  const weightless = (joiner ? list : oldList).map(server =>
-    [...joiners, ...leavers].includes(server.name) ? { ...server, weight: 0 } : server,
+  const rolloutMoves = [...(joiner?.isObserver ? [] : [promoteMove]), restart(stayers, list)]
+  const zeroWeightList = (joiner ? list : oldList).map(server =>
+    [...joinerNames, ...leavingNodes].includes(server.name) ? { ...server, weight: 0 } : server,
   )
   const routes = [
-    [...fill, ...rollOut, retire],
-    [...fill, restart(stayers, weightless), retire, ...rollOut],
+    [...observerStarts, ...rolloutMoves, retireMove],
+    [...observerStarts, restart(stayers, zeroWeightList), retireMove, ...rolloutMoves],
   ]
   // An abandoned run may have left different lists.
-  return [...routes, ...routes.map(route => [restart(listRunning(state), state.list), ...route])]
+  return [...routes, ...routes.map(route => [restart(listRunning(membership), membership.list), ...route])]
 }
 
-function assertCanServe(list: ServerList, runningNodes: readonly NodeName[]): void {
-  const voterCount = listVoters(list).length
+function assertCanServe(servers: ServerList, runningNodes: readonly NodeName[]): void {
+  const voterCount = listVoters(servers).length
   if (voterCount < 2 || voterCount > maxVoters)
     throw refusedError(`dcosctl works with 2 to ${maxVoters} voters, and this change would leave ${voterCount}.`)
-  if (!isQuorum(list, runningNodes))
+  if (!isQuorum(servers, runningNodes))
     throw refusedError(
       `After this change, ${formatFullList(runningNodes)} would be no quorum.`,
       suggest`repair or remove the servers that are down first; see them:  dcosctl status`,

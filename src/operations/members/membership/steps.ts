@@ -32,7 +32,7 @@ async function buildSetListScript(
   ])
   const dynamicFile = donor ? getNewDynamicFile(config, setup) : setup.dynamicConfig
   const staticEdits = dynamicFile ? [] : listServerListEdits(settings, list)
-  const edits = donor ? listFirstStartEdits(settings, list, address, dynamicFile) : staticEdits
+  const configEdits = donor ? listFirstStartEdits(settings, list, address, dynamicFile) : staticEdits
   const dynamicEdits =
     dynamicFile && !donor ? listServerListEdits(await readSettingsFile(ctx, node, dynamicFile), list) : []
   return withVariables(setListScript, {
@@ -40,7 +40,7 @@ async function buildSetListScript(
     ...{ user, dataDir, myid, enablesUnit: String(donor !== undefined && unit !== undefined) },
     newFile: (donor && dynamicFile) ?? '',
     newText: formatServerList(list).join('\n'),
-    editScript: buildEditSettingsScript(config, 'set', [...listMissingQuorumSettings(settings), ...edits]),
+    editScript: buildEditSettingsScript(config, 'set', [...listMissingQuorumSettings(settings), ...configEdits]),
     editDynamicScript:
       dynamicFile && dynamicEdits.length > 0 ? buildEditSettingsScript(dynamicFile, 'set', dynamicEdits) : '',
   })
@@ -50,10 +50,10 @@ export const setServerListHandler: ActionHandler<'set-server-list'> = {
   probe: probeNodeScript,
   async perform(action, ctx, stepContext) {
     const { node, list, onlyIfLeading } = action
-    const hasStarted = await hasScriptStarted(ctx, node, stepContext)
-    if (onlyIfLeading && !hasStarted && (await sortMembersByRole(ctx, [node]))[0]?.role === 'follower')
+    const isScriptStarted = await hasScriptStarted(ctx, node, stepContext)
+    if (onlyIfLeading && !isScriptStarted && (await sortMembersByRole(ctx, [node]))[0]?.role === 'follower')
       return 'it follows'
-    const script = hasStarted ? '' : await buildSetListScript(ctx, action)
+    const script = isScriptStarted ? '' : await buildSetListScript(ctx, action)
     await runNodeScriptOrThrow(ctx, { node, script, label: 'restart' }, stepContext)
     ctx.setupAtLogin?.set(node, await inspectMemberHost(ctx, node))
     if (action.donor && ctx.file.ssh.sudoPassword)

@@ -24,7 +24,7 @@ export interface EnsembleSurvey {
 }
 
 /** @throws DcosctlError REFUSED */
-export async function surveyEnsemble(ctx: ClusterContext, leavers: readonly NodeName[]): Promise<EnsembleSurvey> {
+export async function surveyEnsemble(ctx: ClusterContext, leavingNodes: readonly NodeName[]): Promise<EnsembleSurvey> {
   assertSudoIsOn(ctx, 'A change of members')
   const { members = [] } = ctx.file
   const roles = await sortMembersByRole(ctx, listMasterNames(ctx))
@@ -37,47 +37,47 @@ export async function surveyEnsemble(ctx: ClusterContext, leavers: readonly Node
   const leaderList = ctx.setupAtLogin?.get(leader.node)?.servers ?? []
   const setups = new Map(
     listMasterNames(ctx).flatMap(node => {
-      const [setup, member] = [ctx.setupAtLogin?.get(node), roles.find(candidate => candidate.node === node)]
+      const [setup, member] = [ctx.setupAtLogin?.get(node), roles.find(memberRole => memberRole.node === node)]
       if (!setup || !member) return []
       const waitsForList = member.role === 'does not serve' && !haveSameRoles(setup.servers, leaderList)
       return isServing(member) || waitsForList ? [[node, setup] as const] : []
     }),
   )
   for (const [node, { pendingEdit, servers, settings }] of setups) {
-    if (pendingEdit !== undefined && !leavers.includes(node)) await refuseIfSettingsChanged(ctx)
+    if (pendingEdit !== undefined && !leavingNodes.includes(node)) await refuseIfSettingsChanged(ctx)
     if (settings.has('oraclePath') || servers.some(({ line, electionPort }) => /\||;.*;/.test(line) || !electionPort))
       throw refusedError(
         `dcosctl changes only lists with one address for each server and no oracle, unlike that of ${node}.`,
       )
   }
   const voters = roles.filter(
-    member => isServing(member) && member.role !== 'observer' && !leavers.includes(member.node),
+    member => isServing(member) && member.role !== 'observer' && !leavingNodes.includes(member.node),
   )
   const donor = voters.find(({ node }) => getEnsembleMember(ctx, node).unit !== undefined) ?? voters[0]
   if (!donor)
     throw refusedError('No voter that serves now would stay.', suggest`add others first:  dcosctl node add HOST`)
-  const lines = [...setups.values()].flatMap(({ servers }) => servers)
-  const list = members.map(member => findListedServer(member, lines)).toSorted((a, b) => a.id - b.id)
+  const serverLines = [...setups.values()].flatMap(({ servers }) => servers)
+  const list = members.map(member => findListedServer(member, serverLines)).toSorted((a, b) => a.id - b.id)
   return { roles, setups, list, donor: donor.node }
 }
 
 const isOwnHost = (host: string): boolean => isWildcardAddress(host) || isLoopbackHost(host)
 
-function findListedServer(member: EnsembleMember, lines: readonly ZooCfgServer[]): ListedServer {
+function findListedServer(member: EnsembleMember, serverLines: readonly ZooCfgServer[]): ListedServer {
   const { name, id = 1, address, knownAs: [host = address] = [], observer: isObserver = false } = member
-  const rank = (line: ZooCfgServer): number => (line.isObserver ? -1 : line.weight)
-  const [line] = lines.filter(candidate => candidate.id === id).toSorted((a, b) => rank(b) - rank(a))
-  if (line) return toListedServer(name, isOwnHost(line.host) ? { ...line, host } : line)
-  const [template] = lines
-  const usualLine = { quorumPort: 2888, electionPort: 3888, group: 0, weight: 1 }
-  return moveServer({ ...(template ? toListedServer(name, template) : usualLine), name, id, host, isObserver }, host)
+  const rankLine = (serverLine: ZooCfgServer): number => (serverLine.isObserver ? -1 : serverLine.weight)
+  const [bestLine] = serverLines.filter(candidate => candidate.id === id).toSorted((a, b) => rankLine(b) - rankLine(a))
+  if (bestLine) return toListedServer(name, isOwnHost(bestLine.host) ? { ...bestLine, host } : bestLine)
+  const [template] = serverLines
+  const lineDefaults = { quorumPort: 2888, electionPort: 3888, group: 0, weight: 1 }
+  return moveServer({ ...(template ? toListedServer(name, template) : lineDefaults), name, id, host, isObserver }, host)
 }
 
 export function toListedServer(
   name: NodeName,
-  { line: _, clientHost, clientPort, ...server }: ZooCfgServer,
+  { line: _, clientHost, clientPort, ...serverFields }: ZooCfgServer,
 ): ListedServer {
-  return { name, ...server, ...(clientHost && { clientHost }), ...(clientPort && { clientPort }) }
+  return { name, ...serverFields, ...(clientHost && { clientHost }), ...(clientPort && { clientPort }) }
 }
 
 /** Returns the same line for another host. */
@@ -89,7 +89,7 @@ export const moveServer = (server: ListedServer, host: string): ListedServer => 
 
 /** Names the lines of a server's list, and gives them the hosts under which the others know them. */
 export const nameServerLines = (servers: readonly ZooCfgServer[], knownServers: ServerList): ServerList =>
-  servers.map(line => {
-    const { name = line.host, host = line.host } = knownServers.find(({ id }) => id === line.id) ?? {}
-    return toListedServer(name, { ...line, host })
+  servers.map(serverLine => {
+    const { name = serverLine.host, host = serverLine.host } = knownServers.find(({ id }) => id === serverLine.id) ?? {}
+    return toListedServer(name, { ...serverLine, host })
   })

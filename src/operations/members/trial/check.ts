@@ -29,37 +29,37 @@ const maxBytes = 2 * 1024 * 1024 * 1024
 const maxTrialMinutes = 20
 
 export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ members }, ctx, signal) => {
-  const results = await Promise.all(
-    members.map(async member => ({
-      node: member.node,
-      ...(await tryMember(ctx, member, maxBytes / members.length, signal)),
+  const trialResults = await Promise.all(
+    members.map(async memberTrial => ({
+      node: memberTrial.node,
+      ...(await tryMember(ctx, memberTrial, maxBytes / members.length, signal)),
     })),
   )
-  const verdict = judgeTrials(results)
+  const verdict = judgeTrials(trialResults)
   if (verdict.well || !members.some(({ changes }) => changes)) return verdict
   return { ...verdict, remedy: suggestAbandoningRun('to try other values, end this run:') }
 }
 
 async function tryMember(
   ctx: ClusterContext,
-  member: MemberTrial,
+  memberTrial: MemberTrial,
   maxBytes: number,
   signal: AbortSignal,
 ): Promise<TrialResult> {
-  const { node, programs } = member
+  const { node, programs } = memberTrial
   const { live, isDown } = await fetchZookeeperState(ctx, node).then(
     live => ({ live, isDown: false }),
     (error: unknown) => ({ live: undefined, isDown: provesServiceDown(error) }),
   )
   // Nothing may keep a member down, unless other programs would serve less than its files hold.
-  const downAnyway = { kind: 'left-out', reason: 'it does not serve anyway' } as const
-  if (isDown && !programs) return downAnyway
+  const leftOutResult = { kind: 'left-out', reason: 'it does not serve anyway' } as const
+  if (isDown && !programs) return leftOutResult
   const timeoutSignal = AbortSignal.timeout(maxTrialMinutes * 60_000)
-  const listChanges = (host: Host, folder: string) => prepareChanges(ctx, member, host, folder, signal)
+  const listChanges = (host: Host, trialFolder: string) => prepareChanges(ctx, memberTrial, host, trialFolder, signal)
   try {
-    const order = { node, liveState: live, listChanges, hasOtherPrograms: programs !== undefined, maxBytes }
-    const result = await tryStart(ctx, order, AbortSignal.any([signal, timeoutSignal]))
-    return isDown && result.kind === 'failed' && !result.losesData ? downAnyway : result
+    const trialRequest = { node, liveState: live, listChanges, hasOtherPrograms: programs !== undefined, maxBytes }
+    const trialResult = await tryStart(ctx, trialRequest, AbortSignal.any([signal, timeoutSignal]))
+    return isDown && trialResult.kind === 'failed' && !trialResult.losesData ? leftOutResult : trialResult
   } catch (error) {
     if (timeoutSignal.aborted) return { kind: 'left-out', reason: `it took more than ${maxTrialMinutes} min` }
     throw error
@@ -71,7 +71,7 @@ async function prepareChanges(
   ctx: ClusterContext,
   { node, changes, lines = [], logback = false, programs, archive }: MemberTrial,
   host: Host,
-  folder: string,
+  trialFolder: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { config } = getEnsembleMember(ctx, node)
@@ -80,10 +80,10 @@ async function prepareChanges(
   if (changes) scripts.push(buildChangeSettingsScript(config, changes))
   if (!programs) return scripts
   if (archive) {
-    const bytes = await loadArchive(ctx, archive, programs.to.version)
+    const archiveBytes = await loadArchive(ctx, archive, programs.to.version)
     await uploadInChunks(
-      [{ host: async () => host, runAs: 'root', path: `${folder}/archive` }],
-      Readable.from([bytes]),
+      [{ host: async () => host, runAs: 'root', path: `${trialFolder}/archive` }],
+      Readable.from([archiveBytes]),
       signal,
     )
     const unpackOptions = { archive: `${folderInTrial}/archive`, sha512: archive.sha512 }
@@ -100,29 +100,29 @@ const mergeTexts = (texts: readonly (readonly [NodeName, string])[], format: (no
 
 export function judgeTrials(results: readonly (TrialResult & { readonly node: NodeName })[]): CheckVerdict {
   const wanted = 'servers that come back'
-  const listWithReasons = (status: 'failed' | 'left-out') =>
-    results.flatMap(result => (result.kind === status ? [[result.node, result.reason] as const] : []))
+  const listWithReasons = (resultKind: 'failed' | 'left-out') =>
+    results.flatMap(result => (result.kind === resultKind ? [[result.node, result.reason] as const] : []))
   const failures = listWithReasons('failed')
   if (failures.length > 0)
     return {
       well: false,
-      saw: mergeTexts(failures, (nodes, reason) => `in a trial on ${nodes}, the server ${reason}`).join('; '),
+      saw: mergeTexts(failures, (nodesText, reason) => `in a trial on ${nodesText}, the server ${reason}`).join('; '),
       wanted,
       remedy: 'the live servers still run; fix their Java, programs or settings',
       affected: failures.map(([node]) => node),
     }
   const passedTrials = results.filter(result => result.kind === 'passed')
-  const notTried = passedTrials.flatMap(({ node, notTried }) => notTried.map(item => [node, item] as const))
+  const untriedAspects = passedTrials.flatMap(({ node, notTried }) => notTried.map(aspect => [node, aspect] as const))
   const triedNote = passedTrials.length > 0 ? [`tried on ${formatFullList(passedTrials.map(({ node }) => node))}`] : []
-  const gaps = [
-    ...mergeTexts(notTried, (nodes, item) => `not tried on ${nodes}: ${item}`),
-    ...mergeTexts(listWithReasons('left-out'), (nodes, reason) => `not tried on ${nodes}: ${reason}`),
+  const gapNotes = [
+    ...mergeTexts(untriedAspects, (nodesText, aspect) => `not tried on ${nodesText}: ${aspect}`),
+    ...mergeTexts(listWithReasons('left-out'), (nodesText, reason) => `not tried on ${nodesText}: ${reason}`),
   ]
   return {
     well: true,
-    saw: [...triedNote, ...gaps].join('; '),
+    saw: [...triedNote, ...gapNotes].join('; '),
     wanted,
-    ...(gaps.length > 0 && { warning: gaps.join('; ') }),
+    ...(gapNotes.length > 0 && { warning: gapNotes.join('; ') }),
   }
 }
 
@@ -131,11 +131,11 @@ export async function describeLeftOutTrials(
   ctx: ClusterContext,
   nodes: readonly NodeName[],
 ): Promise<readonly string[]> {
-  const entries = await Promise.all(
+  const nodeReasons = await Promise.all(
     nodes.map(async node => {
       const reason = await inspectHostForTrial(ctx, node).then(({ leftOut }) => leftOut, errorMessage)
       return reason === undefined ? [] : [[node, reason.replace(/\.$/, '')] as const]
     }),
   )
-  return mergeTexts(entries.flat(), (names, reason) => `The trial start is left out on ${names}: ${reason}.`)
+  return mergeTexts(nodeReasons.flat(), (names, reason) => `The trial start is left out on ${names}: ${reason}.`)
 }

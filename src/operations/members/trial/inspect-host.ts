@@ -55,80 +55,80 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
     variables: { unit: unitName, user: runAs, pid: process?.pid ?? '', dataDir, dataLogDir },
     timeoutMs: 60_000,
   })
-  const sections = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, kind, , key]) =>
-    `${kind} ${key}`.trim(),
+  const linesBySection = Map.groupBy([...output.matchAll(/^(\w+) (\S*) (.*)$/gm)], ([, sectionKind, , sectionKey]) =>
+    `${sectionKind} ${sectionKey}`.trim(),
   )
-  const readAll = (name: string) =>
-    (sections.get(name) ?? []).map(([, , text = '']) => Buffer.from(text, 'base64').toString())
-  const readFirst = (name: string) => readAll(name)[0]?.trim() ?? ''
+  const readSections = (sectionName: string) =>
+    (linesBySection.get(sectionName) ?? []).map(([, , base64Text = '']) => Buffer.from(base64Text, 'base64').toString())
+  const readSection = (sectionName: string) => readSections(sectionName)[0]?.trim() ?? ''
 
-  const [user, , , , , home = '', shell = ''] = readFirst('account').split(':')
+  const [accountName, , , , , homeFolder = '', shell = ''] = readSection('account').split(':')
   const defaults = [
-    ...parseAssignments(readFirst('defaults'), '\n'),
-    ...(user ? Object.entries({ USER: user, LOGNAME: user, HOME: home, SHELL: shell }) : []),
+    ...parseAssignments(readSection('defaults'), '\n'),
+    ...(accountName ? Object.entries({ USER: accountName, LOGNAME: accountName, HOME: homeFolder, SHELL: shell }) : []),
   ]
-  const systemdVersion = Number(/\d+/.exec(readFirst('systemd'))?.[0] ?? 219)
-  const readUnit = (name: string): readonly UnitFacts[] =>
-    parseShownUnits(readFirst(`unit ${name}`)).map(unit => ({
-      ...{ unit, defaults, systemdVersion, files: readFirst(`files ${name}`) },
-      readEnvironmentFiles: pattern => readAll(`file ${pattern}`),
+  const systemdVersion = Number(/\d+/.exec(readSection('systemd'))?.[0] ?? 219)
+  const readUnit = (unitId: string): readonly UnitFacts[] =>
+    parseShownUnits(readSection(`unit ${unitId}`)).map(unit => ({
+      ...{ unit, defaults, systemdVersion, files: readSection(`files ${unitId}`) },
+      readEnvironmentFiles: filePattern => readSections(`file ${filePattern}`),
     }))
-  const [facts] = readUnit(unitName)
-  const neededUnits = readAll('needed').flatMap(name => readUnit(name))
-  const start = facts
-    ? describeStartByUnit(facts, neededUnits)
+  const [unitFacts] = readUnit(unitName)
+  const neededUnits = readSections('needed').flatMap(neededUnitName => readUnit(neededUnitName))
+  const start = unitFacts
+    ? describeStartByUnit(unitFacts, neededUnits)
     : startCommand === undefined && process
-      ? describeStartByHand(runAs, process.folder, parseAssignments(readFirst('environment'), '\0'), process.command)
+      ? describeStartByHand(runAs, process.folder, parseAssignments(readSection('environment'), '\0'), process.command)
       : describeStartByHand(runAs, '/', defaults, ['/bin/sh', '-c', startCommand ?? ''])
-  const notImitated = facts && findSettingNotImitated(facts)
-  const isAllTouched = process?.command.includes('-XX:+AlwaysPreTouch') ?? false
+  const unsupportedSetting = unitFacts && findSettingNotImitated(unitFacts)
+  const preTouchesHeap = process?.command.includes('-XX:+AlwaysPreTouch') ?? false
   const { memoryLimitBytes, shortage } = measureSpace(
-    readFirst('sizes'),
-    readFirst('scratch') === 'tmpfs',
-    isAllTouched,
+    readSection('sizes'),
+    readSection('scratch') === 'tmpfs',
+    preTouchesHeap,
   )
   return {
     setup,
     leftOut:
-      (readFirst('lacks').split('\n')[0] || undefined) ??
-      (notImitated && `its unit has ${notImitated}=, which a trial can't imitate`) ??
-      (facts || process || startCommand !== undefined ? shortage : 'it is stopped, and has no unit'),
-    failure: facts && [facts, ...neededUnits].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
+      (readSection('lacks').split('\n')[0] || undefined) ??
+      (unsupportedSetting && `its unit has ${unsupportedSetting}=, which a trial can't imitate`) ??
+      (unitFacts || process || startCommand !== undefined ? shortage : 'it is stopped, and has no unit'),
+    failure: unitFacts && [unitFacts, ...neededUnits].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
     start,
     memoryLimitBytes,
     systemdVersion,
-    liveSockets: parseListeningSockets(readFirst('sockets')),
+    liveSockets: parseListeningSockets(readSection('sockets')),
   }
 }
 
 const parseAssignments = (text: string, separator: string): readonly (readonly [string, string])[] =>
   text.split(separator).flatMap(line => {
-    const [name = '', value] = line.split(/=(.*)/s)
-    return value === undefined ? [] : [[name, value] as const]
+    const [variableName = '', value] = line.split(/=(.*)/s)
+    return value === undefined ? [] : [[variableName, value] as const]
   })
 
 /**
  * @param sizes the KiB of available memory, of the live server, of free disk, of the files to copy and of their largest
  * snapshot
- * @param isAllTouched true if the JVM takes its whole heap at once
+ * @param preTouchesHeap true if the JVM takes its whole heap at once
  */
 export function measureSpace(
   sizes: string,
   isScratchInMemory: boolean,
-  isAllTouched: boolean,
+  preTouchesHeap: boolean,
 ): { readonly memoryLimitBytes: number; readonly shortage: string | undefined } {
   const [available = 0, live = 0, free = 0, files = 0, snapshot = 0] = sizes.split(/\s+/).map(kib => Number(kib) * 1024)
-  const disk = 2 * files + snapshot + newLogsBytes
-  const heap = Math.max(estimateScratchHeapMb(snapshot) * mebibyte, isAllTouched ? live : 0)
-  const memory = heap + overheadBytes + (isScratchInMemory ? disk : 0)
-  const findShortage = (label: string, actualBytes: number, neededBytes: number) =>
+  const neededDiskBytes = 2 * files + snapshot + newLogsBytes
+  const heapBytes = Math.max(estimateScratchHeapMb(snapshot) * mebibyte, preTouchesHeap ? live : 0)
+  const neededMemoryBytes = heapBytes + overheadBytes + (isScratchInMemory ? neededDiskBytes : 0)
+  const findShortage = (resourceText: string, actualBytes: number, neededBytes: number) =>
     actualBytes >= neededBytes
       ? undefined
-      : `it has ${formatBytes(actualBytes)} ${label}, and a trial needs ${formatBytes(neededBytes)}`
+      : `it has ${formatBytes(actualBytes)} ${resourceText}, and a trial needs ${formatBytes(neededBytes)}`
   return {
-    memoryLimitBytes: Math.min(available - reservedMemoryBytes, 2 * Math.max(memory, live + overheadBytes)),
+    memoryLimitBytes: Math.min(available - reservedMemoryBytes, 2 * Math.max(neededMemoryBytes, live + overheadBytes)),
     shortage:
-      findShortage('of memory available', available, memory + reservedMemoryBytes) ??
-      findShortage('free in /var/tmp', free, disk + reservedDiskBytes),
+      findShortage('of memory available', available, neededMemoryBytes + reservedMemoryBytes) ??
+      findShortage('free in /var/tmp', free, neededDiskBytes + reservedDiskBytes),
   }
 }

@@ -60,8 +60,8 @@ export const findSettingNotImitated = ({ files }: Pick<UnitFacts, 'files'>): str
 
 /** Returns why systemd would not even run the unit's commands. */
 export function findWhyUnitDoesNotStart({ unit, readEnvironmentFiles }: UnitFacts): string | undefined {
-  const state = unit.get('LoadState')
-  if (state !== 'loaded') return `systemd says that ${unit.get('Id')} is ${state}`
+  const loadState = unit.get('LoadState')
+  if (loadState !== 'loaded') return `systemd says that ${unit.get('Id')} is ${loadState}`
   const missing = unit.environmentFiles.find(file => !file.isOptional && readEnvironmentFiles(file.path).length === 0)
   return missing && `${unit.get('Id')} needs ${missing.path}, which does not exist`
 }
@@ -75,25 +75,25 @@ const protectedSystemPaths: Readonly<Record<string, readonly string[]>> = {
 }
 const homePaths = ['/home', '/root']
 
-function listCommands(facts: UnitFacts): readonly StartCommand[] {
-  const { unit, files, defaults, systemdVersion } = facts
-  const variables = new Map([
+function listCommands(unitFacts: UnitFacts): readonly StartCommand[] {
+  const { unit, files, defaults, systemdVersion } = unitFacts
+  const environment = new Map([
     ...defaults,
     ...unit.environment,
     ...unit.environmentFiles.flatMap(({ path }) =>
-      facts.readEnvironmentFiles(path).flatMap(text => parseEnvironmentFile(text, systemdVersion)),
+      unitFacts.readEnvironmentFiles(path).flatMap(fileText => parseEnvironmentFile(fileText, systemdVersion)),
     ),
   ])
-  const [, mayLackFolder, folder = '/'] = /^([-!])?(.+)$/.exec(unit.get('WorkingDirectory')) ?? []
+  const [, optionalPrefix, workingFolder = '/'] = /^([-!])?(.+)$/.exec(unit.get('WorkingDirectory')) ?? []
   // systemd 219 prints it as a decimal number.
-  const umask = unit.get('UMask').replace(/^[1-9]\d*$/, decimal => Number(decimal).toString(8))
+  const umask = unit.get('UMask').replace(/^[1-9]\d*$/, decimalUmask => Number(decimalUmask).toString(8))
   return unit.commands.map(command => {
-    const { argv, isPrivileged } = resolveCommandLine(command, files, variables)
+    const { argv, isPrivileged } = resolveCommandLine(command, files, environment)
     const isServer = command.setting === 'ExecStart' && unit.get('Type') !== 'oneshot'
     return {
-      script: buildCommandScript(variables, folder, argv, {
+      script: buildCommandScript(environment, workingFolder, argv, {
         trialUmask: umask || '022',
-        trialMayLackFolder: String(mayLackFolder !== undefined),
+        trialMayLackFolder: String(optionalPrefix !== undefined),
         trialKind: command.mayFail ? 'optional' : isServer ? 'server' : 'required',
         trialTitle: `${command.program} of ${unit.get('Id')}`,
       }),
@@ -107,16 +107,16 @@ const isRootsTask = ({ unit, files }: UnitFacts): boolean =>
   unit.get('Type') === 'oneshot' && ['', 'root'].includes(unit.get('User')) && !/^\s*(Exec)?Condition/m.test(files)
 
 /** @param neededUnits the units that it requires, and that are not active */
-export function describeStartByUnit(facts: UnitFacts, neededUnits: readonly UnitFacts[] = []): ServerStart {
-  const { unit, files } = facts
-  const paths = (...settings: readonly string[]) =>
-    settings.flatMap(setting => unit.get(setting).split(' ')).flatMap(path => path.replace(/^[-+]+/, '') || [])
-  const ownFolders = Object.entries(folderSettings).flatMap(([name, baseFolder]) =>
-    paths(`${name}Directory`).map(path => `${baseFolder}/${path}`),
+export function describeStartByUnit(unitFacts: UnitFacts, neededUnits: readonly UnitFacts[] = []): ServerStart {
+  const { unit, files } = unitFacts
+  const paths = (...settingNames: readonly string[]) =>
+    settingNames.flatMap(setting => unit.get(setting).split(' ')).flatMap(path => path.replace(/^[-+]+/, '') || [])
+  const ownFolders = Object.entries(folderSettings).flatMap(([folderKind, baseFolder]) =>
+    paths(`${folderKind}Directory`).map(relativePath => `${baseFolder}/${relativePath}`),
   )
-  const commands = listCommands(facts)
-  const tasks = neededUnits.filter(isRootsTask).flatMap(listCommands)
-  const protectsHome = unit.get('ProtectHome')
+  const commands = listCommands(unitFacts)
+  const oneshotCommands = neededUnits.filter(isRootsTask).flatMap(listCommands)
+  const homeProtection = unit.get('ProtectHome')
   const isDaemon = ['forking', 'oneshot'].includes(unit.get('Type'))
   return {
     user: unit.get('User') || 'root',
@@ -129,7 +129,7 @@ export function describeStartByUnit(facts: UnitFacts, neededUnits: readonly Unit
     ownFolders,
     readOnly: [
       ...(protectedSystemPaths[unit.get('ProtectSystem')] ?? []),
-      ...(protectsHome === 'read-only' ? homePaths : []),
+      ...(homeProtection === 'read-only' ? homePaths : []),
       ...paths('ReadOnlyPaths', 'ReadOnlyDirectories'),
     ],
     writable: [
@@ -137,9 +137,9 @@ export function describeStartByUnit(facts: UnitFacts, neededUnits: readonly Unit
       ...(unit.get('PrivateTmp') === 'yes' ? ['/tmp', '/var/tmp'] : []),
       ...paths('ReadWritePaths', 'ReadWriteDirectories'),
     ],
-    hidden: [...(protectsHome === 'yes' ? homePaths : []), ...paths('InaccessiblePaths', 'InaccessibleDirectories')],
+    hidden: [...(homeProtection === 'yes' ? homePaths : []), ...paths('InaccessiblePaths', 'InaccessibleDirectories')],
     before: [
-      ...tasks.map(({ script }) => ({ script, isPrivileged: true })),
+      ...oneshotCommands.map(({ script }) => ({ script, isPrivileged: true })),
       ...listConditions(files),
       ...listOutputFiles(files),
       ...commands.slice(0, -1),
@@ -150,21 +150,21 @@ export function describeStartByUnit(facts: UnitFacts, neededUnits: readonly Unit
   }
 }
 
-const listConditions = (files: string): readonly StartCommand[] =>
-  Object.entries(conditionTests).flatMap(([name, test]) =>
-    [`ConditionPath${name}`, `AssertPath${name}`].flatMap(setting =>
-      listUnitFileValues(files, setting).flatMap(value => {
+const listConditions = (unitFileText: string): readonly StartCommand[] =>
+  Object.entries(conditionTests).flatMap(([conditionName, testFlag]) =>
+    [`ConditionPath${conditionName}`, `AssertPath${conditionName}`].flatMap(setting =>
+      listUnitFileValues(unitFileText, setting).flatMap(value => {
         const [, negation, path] = /^(!?)(\/[^%]*)$/.exec(value) ?? []
-        return path ? [requirePath(`${negation} ${test}`, path, `${setting}=${value} of the unit is not met`)] : []
+        return path ? [requirePath(`${negation} ${testFlag}`, path, `${setting}=${value} of the unit is not met`)] : []
       }),
     ),
   )
 
 /** systemd opens them as root, and creates no folder for them. */
-const listOutputFiles = (files: string): readonly StartCommand[] =>
+const listOutputFiles = (unitFileText: string): readonly StartCommand[] =>
   ['StandardOutput', 'StandardError'].flatMap(setting => {
     const [, folder] =
-      /^(?:file|append|truncate):(\/[^%]*)\/[^/]+$/.exec(listUnitFileValues(files, setting).at(-1) ?? '') ?? []
+      /^(?:file|append|truncate):(\/[^%]*)\/[^/]+$/.exec(listUnitFileValues(unitFileText, setting).at(-1) ?? '') ?? []
     return folder ? [requirePath('-d', folder, `${setting}= of the unit needs the folder ${folder}`)] : []
   })
 
@@ -176,12 +176,12 @@ const requirePath = (condition: string, path: string, otherwise: string): StartC
 /** The start of a server without a unit, as `stand-in-unit.ts` does it. */
 export const describeStartByHand = (
   user: string,
-  folder: string,
-  variables: readonly (readonly [string, string])[],
+  workingFolder: string,
+  environment: readonly (readonly [string, string])[],
   argv: readonly string[],
 ): ServerStart => ({
   ...{ user, group: '', groups: '', limits: [], ownFolders: [], readOnly: [], writable: [], hidden: [], before: [] },
-  start: { script: buildCommandScript(new Map(variables), folder, argv), isPrivileged: false },
+  start: { script: buildCommandScript(new Map(environment), workingFolder, argv), isPrivileged: false },
   kind: 'foreground',
   unitsNotTried: [],
 })
@@ -189,16 +189,16 @@ export const describeStartByHand = (
 const asServer = { trialUmask: '', trialMayLackFolder: 'false', trialKind: 'server', trialTitle: '' }
 
 const buildCommandScript = (
-  variables: ReadonlyMap<string, string>,
-  folder: string,
+  environment: ReadonlyMap<string, string>,
+  workingFolder: string,
   argv: readonly string[],
   runOptions = asServer,
 ): string =>
   withVariables(runCommandScript, {
     ...runOptions,
-    trialVariables: [...variables]
+    trialVariables: [...environment]
       .flatMap(([name, value]) => (/^[A-Za-z_]\w*$/.test(name) ? [shellQuote(`${name}=${value}`)] : []))
       .join(' '),
-    trialFolder: folder,
+    trialFolder: workingFolder,
     trialCommand: argv.map(shellQuote).join(' '),
   })

@@ -60,19 +60,19 @@ export class Sandbox {
 
   /** Makes its folder. The caller must `close` it. */
   static async create(host: Host, signal: AbortSignal): Promise<Sandbox> {
-    const options = { runAs: 'root', timeoutMs } as const
-    const folder = (await runScriptOrThrow(host, 'making a folder for a trial', scripts.makeFolder, options)).trim()
+    const runOptions = { runAs: 'root', timeoutMs } as const
+    const folder = (await runScriptOrThrow(host, 'making a folder for a trial', scripts.makeFolder, runOptions)).trim()
     if (!/^\/var\/tmp\/dcosctl-trial\.\w+$/.test(folder)) throw new OperationError(`${host.name} made no folder`)
     return new Sandbox(host, folder, signal)
   }
 
   /**
    * Copies the data, and does all that comes before the start.
-   * @param changes root's scripts that change the trial's files as the run will change the real ones
+   * @param changeScripts root's scripts that change the trial's files as the run will change the real ones
    */
   async prepare(
     { setup, start, memoryLimitBytes, systemdVersion }: TrialPreconditions,
-    changes: readonly string[],
+    changeScripts: readonly string[],
   ): Promise<void> {
     const { config, dataDir, dataLogDir, process, servers, clientHost, secureClientHost } = setup
     const livePid = String(process?.pid ?? '')
@@ -85,29 +85,29 @@ export class Sandbox {
       diskKib: String(reservedDiskBytes / 2 / 1024),
     }
     const padIndex = (index: number) => String(index).padStart(3, '0')
-    const fileOf = (name: string, { script, isPrivileged }: StartCommand) => [
-      isPrivileged ? `${name}.root` : name,
+    const toScriptFile = (fileName: string, { script, isPrivileged }: StartCommand) => [
+      isPrivileged ? `${fileName}.root` : fileName,
       script,
     ]
-    const files = [
+    const scriptFiles = [
       ['variables', withVariables('', variables)],
       ['supervise', scripts.supervise],
       ['isolate', scripts.isolate],
       ['init-trial', scripts.init],
       ['launch', scripts.launch],
-      ...changes.map((script, index) => [`prepare-${padIndex(index)}`, script]),
-      ...start.before.map((command, index) => fileOf(`before-${padIndex(index)}`, command)),
-      fileOf('start', start.start),
+      ...changeScripts.map((changeScript, index) => [`prepare-${padIndex(index)}`, changeScript]),
+      ...start.before.map((command, index) => toScriptFile(`before-${padIndex(index)}`, command)),
+      toScriptFile('start', start.start),
     ]
     const unitOptions =
       systemdVersion >= 232
         ? `-p MemoryMax=${memoryLimitBytes} -p MemorySwapMax=0 -p CPUWeight=1 -p IOWeight=1`
         : `-p MemoryLimit=${memoryLimitBytes}`
-    const names = [...servers.flatMap(server => [server.host, server.clientHost]), clientHost, secureClientHost]
-    const hostNames = [...new Set(names)].filter(name => /^\w[\w.-]*$/.test(name ?? '')).join(' ')
+    const hosts = [...servers.flatMap(server => [server.host, server.clientHost]), clientHost, secureClientHost]
+    const hostNames = [...new Set(hosts)].filter(hostName => /^\w[\w.-]*$/.test(hostName ?? '')).join(' ')
     const { user, group, groups } = start
-    const beginning = { unit: this.#unit, unitOptions, hostNames, user, group, groups, livePid }
-    await this.#run('starting a trial', scripts.begin, beginning, files.flat())
+    const beginVariables = { unit: this.#unit, unitOptions, hostNames, user, group, groups, livePid }
+    await this.#run('starting a trial', scripts.begin, beginVariables, scriptFiles.flat())
     this.#renewal = setInterval(
       // If this fails for long, the trial ends, and the next question says so.
       () => void this.#run('keeping a trial alive', 'touch -c "$dir/lease"').catch(() => {}),
@@ -123,26 +123,26 @@ export class Sandbox {
    */
   async start(
     ports: readonly number[],
-    mustReturn: boolean,
+    isDaemon: boolean,
     voterLines: readonly string[] = [],
   ): Promise<readonly ListeningSocket[]> {
-    const order = voterLines.map(line => `${line}\n`).join('')
+    const order = voterLines.map(voterLine => `${voterLine}\n`).join('')
     await this.#run('starting the server of a trial', scripts.order, { order })
-    return this.#wait(ports, mustReturn)
+    return this.#wait(ports, isDaemon)
   }
 
   async listSockets(): Promise<readonly ListeningSocket[]> {
     return (await this.#look([0], false, 0)).sockets
   }
 
-  /** Calls `query` until it has an answer, while the server is alive and working. */
-  async until<T>(failureText: string, query: () => Promise<T | undefined>): Promise<T> {
+  /** Calls `tryGetAnswer` until it has an answer, while the server is alive and working. */
+  async until<T>(failureText: string, tryGetAnswer: () => Promise<T | undefined>): Promise<T> {
     const isStalled = createStallDetector()
-    for (let tries = 0; ; tries++) {
-      const answer = await query()
+    for (let attemptCount = 0; ; attemptCount++) {
+      const answer = await tryGetAnswer()
       if (answer !== undefined) return answer
       // No server listens on port 0, so this waits.
-      const { activity } = await this.#look([0], false, Math.min(50, tries))
+      const { activity } = await this.#look([0], false, Math.min(50, attemptCount))
       if (isStalled(activity)) await this.fail(failureText)
     }
   }
@@ -153,10 +153,10 @@ export class Sandbox {
     for (;;) await this.#look([0], false, 50, failureText)
   }
 
-  async #wait(ports: readonly number[], mustReturn: boolean): Promise<readonly ListeningSocket[]> {
+  async #wait(ports: readonly number[], isDaemon: boolean): Promise<readonly ListeningSocket[]> {
     const isStalled = createStallDetector()
     for (;;) {
-      const { state, sockets, activity } = await this.#look(ports, mustReturn)
+      const { state, sockets, activity } = await this.#look(ports, isDaemon)
       if (state === 'ready' || state === 'listening') return sockets
       if (!isStalled(activity)) continue
       const missing = ports.find(wantedPort => !sockets.some(({ port }) => port === wantedPort))
@@ -166,20 +166,20 @@ export class Sandbox {
     }
   }
 
-  async #look(ports: readonly number[], mustReturn: boolean, maxTenths = 50, failure = 'ends at its start') {
+  async #look(ports: readonly number[], isDaemon: boolean, maxTenths = 50, failureText = 'ends at its start') {
     const hexPorts = ports.map(port => port.toString(16).toUpperCase().padStart(4, '0')).join(' ')
     const output = await this.#run('watching a trial', scripts.wait, {
       ports: hexPorts,
-      mustReturn: String(mustReturn),
+      mustReturn: String(isDaemon),
       maxTenths,
     })
-    const [, state = '', detail = ''] = /^state (\S*) ?(.*)$/m.exec(output) ?? []
-    if (state === 'left-out') throw new TrialLeftOutError(detail)
+    const [, state = '', stateDetail = ''] = /^state (\S*) ?(.*)$/m.exec(output) ?? []
+    if (state === 'left-out') throw new TrialLeftOutError(stateDetail)
     if (state === 'ended') {
-      const quote = quoteServerError([...output.matchAll(/^log (.*)$/gm)].map(([, line = '']) => line))
+      const quote = quoteServerError([...output.matchAll(/^log (.*)$/gm)].map(([, logLine = '']) => logLine))
       if (isCausedByIsolation(quote)) throw new TrialLeftOutError(`its start needs the network or systemd (${quote})`)
-      if (detail === '137' && !quote.includes('OutOfMemory')) throw new TrialLeftOutError('it was killed')
-      throw new TrialFailedError(quote === '' ? `${failure}, without a message` : `${failure}: ${quote}`)
+      if (stateDetail === '137' && !quote.includes('OutOfMemory')) throw new TrialLeftOutError('it was killed')
+      throw new TrialFailedError(quote === '' ? `${failureText}, without a message` : `${failureText}: ${quote}`)
     }
     const activity = /^activity (\d+) (\d+)$/m.exec(output)?.slice(1).map(Number)
     return { state, sockets: parseListeningSockets(output), activity }
@@ -188,45 +188,45 @@ export class Sandbox {
   /** Returns the copy of the data, as a tar. */
   streamData(): Promise<Readable> {
     const dir = this.folder
-    const folders = { root: dir, dataDir: `${dir}/data/snapshots`, dataLogDir: `${dir}/data/logs` }
-    const variables = { dir, copyScript: withVariables(zookeeperCopyScript, { ...folders, anyEpoch: 'yes' }) }
-    const options = { runAs: 'root', variables, idleTimeoutMs: timeoutMs, signal: this.#signal } as const
-    return this.#host.stream(scripts.streamData, { ...options, purpose: "reading a trial's data" })
+    const dataFolders = { root: dir, dataDir: `${dir}/data/snapshots`, dataLogDir: `${dir}/data/logs` }
+    const variables = { dir, copyScript: withVariables(zookeeperCopyScript, { ...dataFolders, anyEpoch: 'yes' }) }
+    const streamOptions = { runAs: 'root', variables, idleTimeoutMs: timeoutMs, signal: this.#signal } as const
+    return this.#host.stream(scripts.streamData, { ...streamOptions, purpose: "reading a trial's data" })
   }
 
   connect(address: string, port: number): Promise<Duplex> {
-    const options = {
+    const relayOptions = {
       runAs: 'root',
       variables: { dir: this.folder, address, port },
       idleTimeoutMs: 2 * timeoutMs,
     } as const
-    return this.#host.converse(scripts.relay, { ...options, purpose: 'connecting to a trial' })
+    return this.#host.converse(scripts.relay, { ...relayOptions, purpose: 'connecting to a trial' })
   }
 
   async close(): Promise<void> {
     clearInterval(this.#renewal)
-    const options = {
+    const runOptions = {
       runAs: 'root',
       variables: { dir: this.folder, unit: this.#unit },
       timeoutMs: 3 * timeoutMs,
     } as const
-    await runScriptOrThrow(this.#host, 'removing a trial', scripts.end, options)
+    await runScriptOrThrow(this.#host, 'removing a trial', scripts.end, runOptions)
   }
 
   #run(purpose: string, script: string, more: ScriptVariables = {}, args: readonly string[] = []): Promise<string> {
     const variables = { dir: this.folder, ...more }
-    const options = { runAs: 'root', variables, args, timeoutMs, signal: this.#signal } as const
-    return runScriptOrThrow(this.#host, purpose, script, options)
+    const runOptions = { runAs: 'root', variables, args, timeoutMs, signal: this.#signal } as const
+    return runScriptOrThrow(this.#host, purpose, script, runOptions)
   }
 }
 
 /** The function takes the processor time of the trial so far, and the number of its threads that want to run. */
-function createStallDetector(): (activity: readonly number[] | undefined) => boolean {
-  let lastTicks = 0
-  let busyAt = performance.now()
-  return ([ticks = 0, busyThreads = 1] = []) => {
-    if (busyThreads > 0 || Math.abs(ticks - lastTicks) > idleTicks) busyAt = performance.now()
-    lastTicks = ticks
-    return performance.now() - busyAt > maxIdleSeconds * 1000
+function createStallDetector(): (cpuActivity: readonly number[] | undefined) => boolean {
+  let lastCpuTicks = 0
+  let lastBusyMs = performance.now()
+  return ([cpuTicks = 0, busyThreadCount = 1] = []) => {
+    if (busyThreadCount > 0 || Math.abs(cpuTicks - lastCpuTicks) > idleTicks) lastBusyMs = performance.now()
+    lastCpuTicks = cpuTicks
+    return performance.now() - lastBusyMs > maxIdleSeconds * 1000
   }
 }

@@ -13,8 +13,8 @@ import type { Znode } from '../../../formats/zookeeper/tree.ts'
 const endOfAllLogs = 0x7fff_ffffn << 32n
 
 /** @throws OperationError */
-export async function readTreeOfCopy(tar: AsyncIterable<Uint8Array>, maxBytes: number): Promise<DataTree> {
-  const loadResult = await loadTreeLikeServer(await loadDataFilesInMemory(tar, maxBytes), endOfAllLogs)
+export async function readTreeOfCopy(tarStream: AsyncIterable<Uint8Array>, maxBytes: number): Promise<DataTree> {
+  const loadResult = await loadTreeLikeServer(await loadDataFilesInMemory(tarStream, maxBytes), endOfAllLogs)
   if ('why' in loadResult) throw new OperationError(loadResult.why)
   return loadResult.state
 }
@@ -23,29 +23,29 @@ export async function readTreeOfCopy(tar: AsyncIterable<Uint8Array>, maxBytes: n
  * Returns how the served znode differs. The server may by now have removed ephemeral, container and TTL znodes, and
  * versions differ in how they count a parent's changes.
  */
-export function describeZnodeDifference(znode: Znode, servedZnode: Znode | undefined): string | undefined {
-  if (!servedZnode) return znode.ephemeralOwner === 0n ? 'is missing' : undefined
-  if (servedZnode.children > znode.children) return 'has a child that was deleted'
-  const field = [...differingFields(znode, servedZnode, '3.6')].find(
+export function describeZnodeDifference(expectedZnode: Znode, servedZnode: Znode | undefined): string | undefined {
+  if (!servedZnode) return expectedZnode.ephemeralOwner === 0n ? 'is missing' : undefined
+  if (servedZnode.children > expectedZnode.children) return 'has a child that was deleted'
+  const differingField = [...differingFields(expectedZnode, servedZnode, '3.6')].find(
     ({ field }) => field === 'data' || field === 'ACL',
   )?.field
-  return field && (field === 'data' ? 'has other data' : 'has another ACL')
+  return differingField && (differingField === 'data' ? 'has other data' : 'has another ACL')
 }
 
 /** Returns the number of znodes, and how they differ if they do. Each server keeps /zookeeper by itself. */
 export async function compareServedTree(
   client: BatchClient,
-  tree: DataTree,
+  expectedTree: DataTree,
 ): Promise<{ readonly znodes: number; readonly difference: string | undefined }> {
   let znodes = 0
   let diffCount = 0
   let firstDiff: string | undefined
-  await readEachServedZnode(client, tree, (key, znode, servedZnode) => {
+  await readEachServedZnode(client, expectedTree, (znodeKey, znode, servedZnode) => {
     znodes++
-    const difference = /^\/zookeeper(\/|$)/.test(key) ? undefined : describeZnodeDifference(znode, servedZnode)
+    const difference = /^\/zookeeper(\/|$)/.test(znodeKey) ? undefined : describeZnodeDifference(znode, servedZnode)
     if (difference === undefined) return
     diffCount++
-    firstDiff ??= `${znodeKeyToPath(key)} ${difference}`
+    firstDiff ??= `${znodeKeyToPath(znodeKey)} ${difference}`
   })
   const moreText = diffCount > 1 ? `, with ${formatCount(diffCount - 1, 'more difference')}` : ''
   return { znodes, difference: firstDiff && `${firstDiff}${moreText}` }

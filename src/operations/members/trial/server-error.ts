@@ -18,18 +18,18 @@ const maxLineLength = 300
 
 /** Returns the last exception and its root cause. Without one, returns the last two errors, or else the last lines. */
 export function quoteServerError(log: readonly string[]): string {
-  const lines = log
+  const relevantLines = log
     .map(line => line.slice(0, 4 * maxLineLength))
     .filter((line, i) => line.trim() !== '' && !noise.test(line) && !aboutPeers.test(`${line} ${log[i - 1] ?? ''}`))
-  const errors = lines.filter(line => errorLine.test(line))
-  const exceptions = errors.filter(line =>
+  const errorLines = relevantLines.filter(line => errorLine.test(line))
+  const exceptions = errorLines.filter(line =>
     /^(Caused by: |Exception in thread \S+ )?[\w.$]+(Exception|Error)\b/.test(line),
   )
   const error = exceptions.findLast(line => !line.startsWith('Caused by'))
   // The cause of a NoClassDefFoundError only repeats the class.
-  const cause =
+  const causeLine =
     error?.includes('NoClassDefFound') && exceptions.at(-1)?.includes('ClassNotFound') ? error : exceptions.at(-1)
-  const bestLines = error ? [error, cause ?? error] : errors.length > 0 ? errors : lines
+  const bestLines = error ? [error, causeLine ?? error] : errorLines.length > 0 ? errorLines : relevantLines
   return [...new Set(bestLines.map(shorten))].slice(-2).join(': ')
 }
 
@@ -40,4 +40,4 @@ const shorten = (line: string): string =>
     .replaceAll(/\b(?:[a-z]\w*\.){1,9}(?:\w+\$)?(?=[A-Z]\w*(Exception|Error)\b)/g, '')
     .slice(0, maxLineLength)
 
-export const isCausedByIsolation = (quote: string): boolean => aboutIsolation.test(quote)
+export const isCausedByIsolation = (errorExcerpt: string): boolean => aboutIsolation.test(errorExcerpt)

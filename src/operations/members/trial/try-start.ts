@@ -40,23 +40,23 @@ export type TrialResult =
 class OtherTreeError extends TrialFailedError {}
 
 /** A failure counts if it repeats, since the files of a running server can be copied at a bad moment. */
-export async function tryStart(ctx: ClusterContext, order: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
-  const firstTry = await tryOnce(ctx, order, signal)
+export async function tryStart(ctx: ClusterContext, request: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
+  const firstTry = await tryOnce(ctx, request, signal)
   if (firstTry.kind !== 'failed') return firstTry
-  const secondTry = await tryOnce(ctx, order, signal)
+  const secondTry = await tryOnce(ctx, request, signal)
   return secondTry.kind === 'left-out' ? firstTry : secondTry
 }
 
-async function tryOnce(ctx: ClusterContext, order: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
-  const preconditions = await inspectHostForTrial(ctx, order.node)
+async function tryOnce(ctx: ClusterContext, trialRequest: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
+  const preconditions = await inspectHostForTrial(ctx, trialRequest.node)
   if (preconditions.failure !== undefined)
     return { kind: 'failed', reason: `can't be started: ${preconditions.failure}`, losesData: false }
   if (preconditions.leftOut !== undefined) return { kind: 'left-out', reason: preconditions.leftOut }
-  const host = await ctx.hosts.host(order.node)
+  const host = await ctx.hosts.host(trialRequest.node)
   const sandbox = await Sandbox.create(host, signal)
   try {
-    await sandbox.prepare(preconditions, await order.listChanges(host, sandbox.folder))
-    return { kind: 'passed', notTried: await runTrial(ctx, order, preconditions, host, sandbox) }
+    await sandbox.prepare(preconditions, await trialRequest.listChanges(host, sandbox.folder))
+    return { kind: 'passed', notTried: await runTrial(ctx, trialRequest, preconditions, host, sandbox) }
   } catch (error) {
     if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message }
     if (!(error instanceof TrialFailedError)) throw error
@@ -80,24 +80,24 @@ async function runTrial(
 ): Promise<readonly string[]> {
   const { setup, start } = preconditions
   const { clientPort } = getEnsembleMember(ctx, node)
-  const ownLine = setup.servers.find(({ id }) => id === setup.myid)
+  const ownServer = setup.servers.find(({ id }) => id === setup.myid)
   const isDaemon = start.kind === 'daemon'
 
   // A server that looks for a leader writes no data, so the files can be read meanwhile.
-  const [tree, socketsWhileLooking] = await Promise.all([
+  const [treeOrError, socketsWhileLooking] = await Promise.all([
     sandbox
       .streamData()
-      .then(tar => readTreeOfCopy(tar, maxBytes))
+      .then(tarStream => readTreeOfCopy(tarStream, maxBytes))
       .catch(errorMessage),
-    ownLine?.electionPort ? sandbox.start([clientPort, ownLine.electionPort], isDaemon) : [],
+    ownServer?.electionPort ? sandbox.start([clientPort, ownServer.electionPort], isDaemon) : [],
   ])
-  if (ownLine && hasRetreatedToLoopback(ownLine.electionPort, socketsWhileLooking, preconditions.liveSockets))
+  if (ownServer && hasRetreatedToLoopback(ownServer.electionPort, socketsWhileLooking, preconditions.liveSockets))
     throw new TrialFailedError(
-      `listens for the other members on loopback only, to which ${ownLine.host} resolves there`,
+      `listens for the other members on loopback only, to which ${ownServer.host} resolves there`,
     )
-  await sandbox.start([clientPort], isDaemon && !ownLine, listOnlyVoterLines(ownLine?.line))
-  const trial = throughSandbox(ctx, host, sandbox)
-  const trialState = await waitUntilServing(trial, node, sandbox)
+  await sandbox.start([clientPort], isDaemon && !ownServer, listOnlyVoterLines(ownServer?.line))
+  const trialContext = throughSandbox(ctx, host, sandbox)
+  const trialState = await waitUntilServing(trialContext, node, sandbox)
   const takenPort = findTakenPort([...socketsWhileLooking, ...(await sandbox.listSockets())], preconditions, liveState)
   if (takenPort) throw new TrialFailedError(`needs port ${takenPort}, which another program has`)
   if (trialState.mode === 'standalone' && liveState?.mode === 'standalone' && trialState.zxid < liveState.zxid)
@@ -105,28 +105,28 @@ async function runTrial(
       `has files that end at zxid ${formatHex(trialState.zxid)}, and serves ${formatHex(liveState.zxid)} now`,
     )
 
-  const hasDigestMd5 = await offersDigestMd5(trial, node, setup)
+  const hasDigestMd5 = await offersDigestMd5(trialContext, node, setup)
   if (hasOtherPrograms && liveState && !hasDigestMd5 && (await offersDigestMd5(ctx, node, setup)))
     throw new TrialFailedError('no longer lets clients log in with DIGEST-MD5')
-  const needNetwork = omitFalse(
+  const networkFeatures = omitFalse(
     !hasDigestMd5 && setup.properties?.has('java.security.auth.login.config') === true && 'logins with Kerberos',
     ['sslQuorum', 'quorum.auth.enableSasl'].some(name => getZookeeperProperty(setup, name) === 'true') &&
       'TLS and logins between the members',
   )
-  return [...start.unitsNotTried, ...needNetwork, ...(await tryLoginAndTree(ctx, trial, node, tree))]
+  return [...start.unitsNotTried, ...networkFeatures, ...(await tryLoginAndTree(ctx, trialContext, node, treeOrError))]
 }
 
 /** A server that logs why it hangs up, as for a missing key store, never looks idle. */
 const maxHangUps = 10
 
 function waitUntilServing(trial: ClusterContext, node: NodeName, sandbox: Sandbox): Promise<ZookeeperServerState> {
-  let hangUps = 0
+  let hangUpCount = 0
   return sandbox.until('does not serve as the only voter', async () => {
     try {
       return await sendSrvrCommand(await openZookeeperSocket(trial, node, answerTimeoutMs), answerTimeoutMs)
     } catch (error) {
-      hangUps = error instanceof ZookeeperHangsUpError ? hangUps + 1 : 0
-      if (hangUps >= maxHangUps) return sandbox.fail('closes connections without an answer')
+      hangUpCount = error instanceof ZookeeperHangsUpError ? hangUpCount + 1 : 0
+      if (hangUpCount >= maxHangUps) return sandbox.fail('closes connections without an answer')
       const refusal = findRefusal(error)
       return refusal && sandbox.fail(`refuses dcosctl (${refusal.message})`)
     }
@@ -135,29 +135,29 @@ function waitUntilServing(trial: ClusterContext, node: NodeName, sandbox: Sandbo
 
 /**
  * Returns what could not be tried.
- * @param tree what the files hold, or why that is not known
+ * @param treeOrError what the files hold, or why that is not known
  */
 async function tryLoginAndTree(
   ctx: ClusterContext,
-  trial: ClusterContext,
+  trialContext: ClusterContext,
   node: NodeName,
-  tree: DataTree | string,
+  treeOrError: DataTree | string,
 ): Promise<readonly string[]> {
-  const client = await logIn(trial, node).catch(async (error: unknown) => {
+  const clientOrError = await logIn(trialContext, node).catch(async (error: unknown) => {
     if (!findRefusal(error) || !(await acceptsLogin(ctx, node))) return errorMessage(error)
     throw new TrialFailedError(`refuses the login that works now: ${errorMessage(error)}`)
   })
-  if (typeof client === 'string') return [`its logins and its tree (${client})`]
+  if (typeof clientOrError === 'string') return [`its logins and its tree (${clientOrError})`]
   try {
-    if (typeof tree === 'string') return [`its tree (${tree})`]
-    const { difference } = await compareServedTree(client, tree)
+    if (typeof treeOrError === 'string') return [`its tree (${treeOrError})`]
+    const { difference } = await compareServedTree(clientOrError, treeOrError)
     if (difference) throw new OtherTreeError(`serves another tree than its files hold: ${difference}`)
     return []
   } catch (error) {
     if (error instanceof TrialFailedError || !(error instanceof OperationError)) throw error
     return [`its tree (${error.message})`]
   } finally {
-    await client.close()
+    await clientOrError.close()
   }
 }
 
@@ -186,30 +186,30 @@ const acceptsLogin = (ctx: ClusterContext, node: NodeName): Promise<boolean> =>
 
 /** Behind a tunnel, the live server listens on loopback too. */
 export function hasRetreatedToLoopback(
-  port: number | undefined,
+  electionPort: number | undefined,
   trialSockets: readonly ListeningSocket[],
   liveSockets: readonly ListeningSocket[],
 ): boolean {
-  const isReachable = (socket: ListeningSocket) => socket.port === port && !isLoopback(socket)
+  const isReachable = (socket: ListeningSocket) => socket.port === electionPort && !isLoopback(socket)
   return (
     liveSockets.some(socket => socket.isOwn && isReachable(socket)) &&
-    trialSockets.some(socket => socket.port === port) &&
+    trialSockets.some(socket => socket.port === electionPort) &&
     !trialSockets.some(isReachable)
   )
 }
 
 function findTakenPort(
-  sockets: readonly ListeningSocket[],
+  trialSockets: readonly ListeningSocket[],
   { setup, liveSockets }: TrialPreconditions,
   liveState: ZookeeperServerState | undefined,
 ): number | undefined {
-  const optionalPort = mayRunWithoutAdminServer(setup, liveState)
+  const optionalAdminPort = mayRunWithoutAdminServer(setup, liveState)
     ? Number(getZookeeperProperty(setup, 'admin.serverPort') ?? 8080)
     : 0
-  return sockets.find(
+  return trialSockets.find(
     socket =>
       !socket.mayBeRandom &&
-      socket.port !== optionalPort &&
+      socket.port !== optionalAdminPort &&
       liveSockets.some(liveSocket => !liveSocket.isOwn && isSameEndpoint(socket, liveSocket)),
   )?.port
 }

@@ -26,13 +26,13 @@ export async function findExhibitorTlsFilesInBackup(
   identity: string | undefined,
 ): Promise<PinnedBackupObject> {
   const store = await ctx.store()
-  const archive = `nodes/${node}.tar`
+  const archiveName = `nodes/${node}.tar`
   const { newest } = await findNewestBackup(ctx, ({ manifest }) =>
-    manifest.objects.some(({ name }) => name.startsWith(archive)),
+    manifest.objects.some(({ name }) => name.startsWith(archiveName)),
   )
-  const source = newest && pinBackupObjectByName(store.where, newest.manifest, archive, { identity })
-  const files = source && (await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain()))
-  if (source && exhibitorKeyStores.every(name => files?.has(name))) return source
+  const source = newest && pinBackupObjectByName(store.where, newest.manifest, archiveName, { identity })
+  const tlsFiles = source && (await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain()))
+  if (source && exhibitorKeyStores.every(keyStoreName => tlsFiles?.has(keyStoreName))) return source
   throw refusedError(
     `Exhibitor uses TLS on the other masters. ${node} lacks its files for that, and ${newest ? `so does backup ${newest.backup}` : 'no recent signed backup has them'}.`,
     `copy them to ${exhibitorTlsFolder} on ${node}, and try again`,
@@ -47,9 +47,9 @@ const maxFileBytes = 1024 * 1024
  * Extracts Exhibitor's TLS files from a tar archive. Takes only the known file names, because an archive made on a node
  * is not trusted.
  */
-export async function extractTlsFiles(tar: AsyncIterable<unknown>): Promise<ReadonlyMap<string, Buffer>> {
+export async function extractTlsFiles(tarStream: AsyncIterable<unknown>): Promise<ReadonlyMap<string, Buffer>> {
   const files = new Map<string, Buffer>()
-  for await (const entry of readTarEntries(tar)) {
+  for await (const entry of readTarEntries(tarStream)) {
     const name = tlsFileNames.find(
       fileName => entry.header.name.replace(/^(\.\/)?/, '/') === `${exhibitorTlsFolder}/${fileName}`,
     )
@@ -72,22 +72,22 @@ export const restoreExhibitorTlsHandler: ActionHandler<'restore-exhibitor-tls'> 
   probe: async ({ node }, ctx) => ((await fetchNodeDcosInventory(ctx, node)).hasTls ? 'in-place' : 'absent'),
 
   async perform({ node, source }, ctx) {
-    const files = await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain())
-    const run = (script: string) =>
+    const bytesByName = await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain())
+    const runAsRoot = (script: string) =>
       runAsRootOnNode(ctx, node, script, {
         purpose: "installing Exhibitor's certificates",
         variables: { staging: stagingFolder, folder: exhibitorTlsFolder },
         timeoutMs: 60_000,
       })
-    await run(makeFolderScript)
+    await runAsRoot(makeFolderScript)
     const host = await ctx.hosts.host(node)
     // Write the files as root. Exhibitor's unit gives the key stores to its group, which may not exist yet.
-    for (const [name, bytes] of files)
-      await host.put(`${stagingFolder}/${name}`, bytes, {
+    for (const [fileName, fileBytes] of bytesByName)
+      await host.put(`${stagingFolder}/${fileName}`, fileBytes, {
         runAs: 'root',
-        mode: name.endsWith('-cert.pem') ? 0o644 : 0o600,
+        mode: fileName.endsWith('-cert.pem') ? 0o644 : 0o600,
       })
-    await run(placeFolderScript)
-    return `${files.size} files from backup ${source.backup}`
+    await runAsRoot(placeFolderScript)
+    return `${bytesByName.size} files from backup ${source.backup}`
   },
 }

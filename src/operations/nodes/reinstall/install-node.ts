@@ -50,8 +50,8 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
 }
 
 async function isInstalled(ctx: ClusterContext, { node, version }: Install): Promise<boolean> {
-  const status = await fetchNodeStatus(ctx, node)
-  return status.version === version && !status.brokenSwap
+  const nodeStatus = await fetchNodeStatus(ctx, node)
+  return nodeStatus.version === version && !nodeStatus.brokenSwap
 }
 
 export const buildInstallScript = ({ role, url, sha256, resolvers }: Install, kept: string): string =>
@@ -77,23 +77,23 @@ interface ServedScript {
 }
 
 /**
- * True if `count` is at least half of the masters. Half is enough, because a reconfiguration may have stopped at the
+ * True if `matchingCount` is at least half of the masters. Half is enough, because a reconfiguration may have stopped at the
  * very master that is being reinstalled.
  */
-const isEnough = (count: number, masters: number): boolean => count * 2 >= masters
+const isEnough = (matchingCount: number, masterCount: number): boolean => matchingCount * 2 >= masterCount
 
 /**
  * Returns the SHA-256 of the script's packages, and the masters that run others.
- * @throws DcosctlError REFUSED unless at least half of `total` masters run exactly these packages
+ * @throws DcosctlError REFUSED unless at least half of `masterCount` masters run exactly these packages
  */
 export async function requireInstallerMatchesMasters(
   ctx: ClusterContext,
   { url, text, viaMaster }: ServedScript,
   masters: readonly MasterPackages[],
-  total = masters.length,
+  masterCount = masters.length,
 ): Promise<{ readonly packages: string; readonly differing: readonly NodeName[] }> {
   const host = await ctx.hosts.host(viaMaster)
-  const packages = await hashInstallerPackageIds(text, url, list => fetchScriptViaNode(host, list)).catch(
+  const packages = await hashInstallerPackageIds(text, url, listUrl => fetchScriptViaNode(host, listUrl)).catch(
     (error: unknown) => {
       if (!(error instanceof OperationError)) throw error
       throw refusedError(
@@ -103,7 +103,7 @@ export async function requireInstallerMatchesMasters(
     },
   )
   const differing = masters.filter(master => master.packages !== packages).map(({ name }) => name)
-  if (isEnough(masters.length - differing.length, total)) return { packages, differing }
+  if (isEnough(masters.length - differing.length, masterCount)) return { packages, differing }
   throw refusedError(
     `${url} installs other packages than those on ${formatFullList(differing)}: it was generated for another cluster, or from another config.yaml.`,
     suggest`serve the bundle that the masters run; if dcosctl prepared it:  dcosctl upgrade finish`,
@@ -119,12 +119,12 @@ async function recheckInstallerMatchesMasters(ctx: ClusterContext, action: Actio
   const { node, url } = action
   const peers = listMasterNames(ctx).filter(name => name !== node)
   const results = await Promise.allSettled(peers.map(async name => ({ name, ...(await fetchNodeStatus(ctx, name)) })))
-  const masters = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
-  const viaMaster = masters[0]?.name
-  if (viaMaster === undefined || !isEnough(masters.length, peers.length))
+  const masterStatuses = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  const viaMaster = masterStatuses[0]?.name
+  if (viaMaster === undefined || !isEnough(masterStatuses.length, peers.length))
     throw results.find(result => result.status === 'rejected')?.reason ?? new OperationError('there is no other master')
   const text = await fetchScriptViaNode(await ctx.hosts.host(viaMaster), url)
   if (sha256Hex(text) !== action.sha256)
     throw refusedError(`${url} is not the script that the plan pinned.`, 'serve that script again')
-  await requireInstallerMatchesMasters(ctx, { url, text, viaMaster }, masters, peers.length)
+  await requireInstallerMatchesMasters(ctx, { url, text, viaMaster }, masterStatuses, peers.length)
 }

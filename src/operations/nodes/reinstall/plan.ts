@@ -52,12 +52,12 @@ const manualReinstallSuggestion = 'see "Reinstalling by hand" in runbooks/manual
  */
 export async function planNodeReinstall(
   ctx: ClusterContext,
-  name: string,
+  nodeAlias: string,
   flags: ReinstallFlags,
   by: string,
 ): Promise<DcosPlan> {
   const { accept, reason, identity } = flags
-  const [node = name] = await resolveNodeSelection(ctx, { names: [name] })
+  const [node = nodeAlias] = await resolveNodeSelection(ctx, { names: [nodeAlias] })
   const accepted =
     accept?.includes(emptyMachineAcceptFlagValue) && reason ? [{ what: emptyMachineAcceptFlagValue, by, reason }] : []
   if (accepted.length > 0) ctx.mayBeEmpty?.add(node)
@@ -98,7 +98,7 @@ export async function planNodeReinstall(
       `Its own copy of the cluster's data, unless you first mount its disk. It gets a new one from ${formatFullList(otherMasters)}.`,
     ...lacking.map(path => `What you put into ${path}. Other masters have it; see nodes/${node}.tar in a backup.`),
   )
-  const needsTls = !inventory.hasTls && peers.some(peer => peer.hasTls)
+  const needsTls = !inventory.hasTls && peers.some(otherMaster => otherMaster.hasTls)
   return buildReinstallMasterPlan(
     { ...options, losses },
     {
@@ -129,26 +129,26 @@ function determineRole(
 ): ActionOf<'install-node'>['role'] {
   if (isMaster && agentFlag) throw usageError(`${name} is a master. Leave out --agent.`)
   if (isMaster) return 'master'
-  const kind = roles.length === 0 ? agentFlag : roles.includes('slave_public') ? 'public' : 'private'
-  if (!kind)
+  const agentKind = roles.length === 0 ? agentFlag : roles.includes('slave_public') ? 'public' : 'private'
+  if (!agentKind)
     throw usageError(
       `${name} no longer says which kind of agent it was.`,
       suggest`add:  --agent private`,
       suggest`or:  --agent public`,
     )
-  if (agentFlag && agentFlag !== kind)
-    throw refusedError(`${name} is a ${kind} agent. Mesos would not accept it as a ${agentFlag} one.`)
-  return kind === 'public' ? 'slave_public' : 'slave'
+  if (agentFlag && agentFlag !== agentKind)
+    throw refusedError(`${name} is a ${agentKind} agent. Mesos would not accept it as a ${agentFlag} one.`)
+  return agentKind === 'public' ? 'slave_public' : 'slave'
 }
 
 async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventory[], givenUrl: string | undefined) {
   const [firstMaster] = masters
   if (!firstMaster?.version || !firstMaster.commit || masters.some(({ commit }) => commit !== firstMaster.commit)) {
-    const versions = masters.map(
+    const versionTexts = masters.map(
       ({ name, version, commit }) => `${name} runs ${(commit && version) ?? 'an unknown one'}`,
     )
     throw refusedError(
-      `The masters have to run one version, but ${formatFullList(versions)}.`,
+      `The masters have to run one version, but ${formatFullList(versionTexts)}.`,
       'finish their upgrade first',
       `or ${manualReinstallSuggestion}`,
     )
@@ -157,28 +157,28 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
   if (isOlderMesosVersion(version, '1.10'))
     throw refusedError(`The masters run DC/OS ${version}, and this needs 1.10 or newer.`, manualReinstallSuggestion)
   const url = givenUrl ?? `${bootstrapUrl}/dcos_install.sh`
-  const suggestion = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
-  if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, suggestion)
+  const scriptUrlHint = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
+  if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, scriptUrlHint)
   // The script runs as root, so a single master must not be able to choose its URL.
   if (!givenUrl && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
-    throw refusedError('The masters name different bootstrap hosts.', suggestion)
+    throw refusedError('The masters name different bootstrap hosts.', scriptUrlHint)
   const text = await fetchScriptViaNode(await ctx.hosts.host(name), url).catch((error: unknown) => {
     throw refusedError(
       `${name} ${errorMessage(error)}.`,
       'start the web server on the bootstrap host',
-      prefixSuggestion('or ', suggestion),
+      prefixSuggestion('or ', scriptUrlHint),
     )
   })
   const scriptCommit = parseInstallScriptCommit(text)
-  if (!scriptCommit) throw refusedError(`${url} is not a dcos_install.sh.`, suggestion)
+  if (!scriptCommit) throw refusedError(`${url} is not a dcos_install.sh.`, scriptUrlHint)
   if (scriptCommit !== commit)
     throw refusedError(
       `${url} does not install ${version}, which the masters run: its commit is ${scriptCommit.slice(0, 12)}, theirs is ${commit.slice(0, 12)}.`,
       suggest`if you have just upgraded the masters:  dcosctl upgrade finish`,
-      prefixSuggestion('or ', suggestion),
+      prefixSuggestion('or ', scriptUrlHint),
     )
-  const comparison = await requireInstallerMatchesMasters(ctx, { url, text, viaMaster: name }, masters)
-  return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...comparison }
+  const packageMatch = await requireInstallerMatchesMasters(ctx, { url, text, viaMaster: name }, masters)
+  return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...packageMatch }
 }
 
 /** Plans an agent's reinstallation, and what happens to its tasks, data and id. */
@@ -186,21 +186,21 @@ async function planAgentReinstall(
   ctx: ClusterContext,
   inventory: NodeDcosInventory,
   options: ReinstallOptions,
-  identity: string | undefined,
+  ageIdentityFile: string | undefined,
 ): Promise<DcosPlan> {
   const { node, address } = options.install
   const mesos = await getMesosLeaderClient(ctx)
   const [{ agents }, lostAgents, version, reservations] = await Promise.all([
     fetchAgents(ctx),
-    findUnreachableAgents(ctx, identity && resolve(identity)),
+    findUnreachableAgents(ctx, ageIdentityFile && resolve(ageIdentityFile)),
     fetchMesosVersion(mesos),
     fetchReservations(mesos),
   ])
   const listedAgents = agents.filter(agent => agent.address === address)
   const oldIds = [...listedAgents, ...lostAgents.filter(({ host }) => 'address' in host && host.address === address)]
     .map(({ id }) => id)
-    .filter(id => id !== inventory.agentId)
-  const volumes = reservations.agents
+    .filter(agentId => agentId !== inventory.agentId)
+  const lostVolumeIds = reservations.agents
     .filter(({ id }) => oldIds.includes(id))
     .flatMap(({ resources }) => resources.flatMap(({ resource }) => getPersistentVolumeId(resource) ?? []))
   const liveAgent = listedAgents.find(({ id }) => id === inventory.agentId)
@@ -211,18 +211,18 @@ async function planAgentReinstall(
   const activeAs = runs && liveAgent.standing === 'active' ? liveAgent.id : undefined
   const isNew = inventory.agentId === undefined
   const canMarkGone = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
-  const unknownCount = lostAgents.filter(({ host }) => 'unknown' in host).length
+  const unknownHostCount = lostAgents.filter(({ host }) => 'unknown' in host).length
   return buildReinstallAgentPlan(
     {
       ...options,
       losses: omitFalse(
         isNew &&
           'Its id, tasks, reservations and persistent volumes. If they are on a disk that is not mounted, mount it first.',
-        ...volumes.map(id => `The volume ${sanitizeName(id)}.`),
+        ...lostVolumeIds.map(volumeId => `The volume ${sanitizeName(volumeId)}.`),
         (isNew || !inventory.hasPrograms) &&
           !inventory.ownFiles.includes(agentSettingsFiles.attributes) &&
           `Its attributes, unless you first write them to ${agentSettingsFiles.attributes}.`,
-        ...(drain?.endingTasks ?? []).map(line => `Tasks of ${line}.`),
+        ...(drain?.endingTasks ?? []).map(impactText => `Tasks of ${impactText}.`),
         drain?.hasOthers === false && 'NO OTHER AGENT is active: nothing can start elsewhere.',
         !isNew &&
           !drain &&
@@ -238,8 +238,8 @@ async function planAgentReinstall(
         isNew && !canMarkGone && `Mesos ${version} forgets the old id only after two weeks.`,
         isNew &&
           canMarkGone &&
-          unknownCount > 0 &&
-          `Mesos has lost ${formatCount(unknownCount, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
+          unknownHostCount > 0 &&
+          `Mesos has lost ${formatCount(unknownHostCount, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
       ),
     },
     { drain, activeAs, oldIds: canMarkGone ? oldIds : [] },

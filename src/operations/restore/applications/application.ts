@@ -39,7 +39,7 @@ export interface RestoredInstallation {
   /** `whole` replaces all of ZooKeeper. */
   readonly mode: RestoreMode | 'whole'
   /** True if this path below the root is part of the restore. The root itself is ''. */
-  covers(path: string): boolean
+  covers(relativePath: string): boolean
   /** The path below the root at which the restore begins; '' if it covers the root. */
   readonly beginsAt: string
 }
@@ -84,7 +84,7 @@ export interface Application {
   /** The pattern of the ephemeral znodes that its running servers have. */
   readonly serverZnodes: string
   /** Returns the name of the server that owns such a znode. */
-  nameServer(path: string, znodes: ApplicationZnodes): string
+  nameServer(serverZnodePath: string, znodes: ApplicationZnodes): string
   /** Set if a restore under running servers loses data, and is refused. */
   readonly mustBeStopped?: {
     /** What happens otherwise. */
@@ -96,8 +96,8 @@ export interface Application {
     /** A znode that changes whenever its servers start. A plan that was made before that is void. */
     readonly startCounter?: string
   }
-  /** True if the operator has listed what its servers have on their disks; with `backup`, for that installation. */
-  hasListedDisks?(options: ApplicationOptions, backup?: ApplicationZnodes): boolean
+  /** True if the operator has listed what its servers have on their disks; with `backupZnodes`, for that installation. */
+  hasListedDisks?(options: ApplicationOptions, backupZnodes?: ApplicationZnodes): boolean
   /** @throws DcosctlError REFUSED if this restore can't be made safe */
   assess(installations: readonly RestoredInstallation[], options: ApplicationOptions): readonly ApplicationFindings[]
 }

@@ -23,15 +23,15 @@ type Problem = Pick<CheckVerdict, 'saw'> & { readonly remedy: Suggestion }
 const planAgain = suggest`make a new plan, after:  dcosctl run abandon --reason '…'`
 
 export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async ({ applications }, ctx, signal) => {
-  const names = formatFullList(applications.map(({ name }) => name))
-  const wanted = `${names} stopped`
+  const namesText = formatFullList(applications.map(({ name }) => name))
+  const wanted = `${namesText} stopped`
   try {
     const trees = await readLiveTrees(ctx, applications, signal)
     const [problem] = trees.flatMap(tree => applications.flatMap(application => findProblem(tree, application) ?? []))
-    return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${names} runs` }
+    return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${namesText} runs` }
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
-      const remedy = prefixSuggestion(`let dcosctl log in; or stop ${names}, then ZooKeeper, and `, planAgain)
+      const remedy = prefixSuggestion(`let dcosctl log in; or stop ${namesText}, then ZooKeeper, and `, planAgain)
       return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy }
     }
     if (!(error instanceof NoZookeeperServerError)) throw error
@@ -66,15 +66,15 @@ function queryZookeeper(
   applications: readonly StoppedApplication[],
   signal: AbortSignal,
 ): Promise<ApplicationZnodeCollector> {
-  const readTree = async (pipe: BatchClient) => {
+  const readTree = async (client: BatchClient) => {
     const collector = new ApplicationZnodeCollector(knownApplications)
     // A client can serve only one walk at a time.
     for (const { id, roots } of applications) {
       const application = findApplication(id)
-      const patterns = [application?.serverZnodes, application?.mustBeStopped?.startCounter].flatMap(
+      const znodePatterns = [application?.serverZnodes, application?.mustBeStopped?.startCounter].flatMap(
         pattern => pattern ?? [],
       )
-      await readZnodesByPatterns(pipe, roots, patterns, collector)
+      await readZnodesByPatterns(client, roots, znodePatterns, collector)
     }
     return collector
   }
@@ -87,18 +87,18 @@ function findProblem(liveTree: ApplicationZnodeCollector, stoppedApp: StoppedApp
   const { id, name, roots, startCounters } = stoppedApp
   const application = findApplication(id)
   if (!application) return { saw: `this version of dcosctl does not know ${name}`, remedy: planAgain }
-  const counter = application.mustBeStopped?.startCounter
-  const servers = [...new Set(roots.flatMap(root => listServers(application, liveTree.get(application, root))))]
-  if (servers.length > 0)
+  const counterPath = application.mustBeStopped?.startCounter
+  const runningServers = [...new Set(roots.flatMap(root => listServers(application, liveTree.get(application, root))))]
+  if (runningServers.length > 0)
     return {
-      saw: `${name} runs: ${formatShortList(servers)}`,
-      remedy: counter
+      saw: `${name} runs: ${formatShortList(runningServers)}`,
+      remedy: counterPath
         ? prefixSuggestion(`stop ${name}, and `, planAgain)
         : suggest`stop ${name}, then:  dcosctl run resume`,
     }
-  for (const root of counter === undefined ? [] : roots) {
-    const value = parseZnodeCounter(liveTree.get(application, root).get(counter ?? '')?.text)
-    const planned = startCounters.find(({ path }) => path === joinZnodePath(root, counter ?? ''))
+  for (const root of counterPath === undefined ? [] : roots) {
+    const value = parseZnodeCounter(liveTree.get(application, root).get(counterPath ?? '')?.text)
+    const planned = startCounters.find(({ path }) => path === joinZnodePath(root, counterPath ?? ''))
     if (planned && value !== undefined && !planned.values.includes(value))
       return { saw: `${name} has run since the plan was made: ${planned.path} is ${value} now`, remedy: planAgain }
   }

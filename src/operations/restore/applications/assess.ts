@@ -68,17 +68,17 @@ export function assessApplications(
     ...findInstallations(application, facts, options),
   }))
   const affectedApps = detectedApps.filter(({ installations }) => installations.length > 0)
-  const runningRisks = affectedApps.flatMap(({ application, installations }) =>
+  const stillRunningRisks = affectedApps.flatMap(({ application, installations }) =>
     findRunningRisk(application, installations, facts),
   )
   // All else may look different once the servers have stopped.
-  refuseOpenRisks(runningRisks, acceptedRisks)
-  const mayRun = ({ id }: Application) => isAccepted(acceptedRisks, getRunningRiskName(id))
+  refuseOpenRisks(stillRunningRisks, acceptedRisks)
+  const isRunningAccepted = ({ id }: Application) => isAccepted(acceptedRisks, getRunningRiskName(id))
   const findings = affectedApps.flatMap(({ application, installations }): readonly ApplicationFindings[] => [
-    { risks: askWhetherStopped(application, installations, mayRun(application), options) },
+    { risks: askWhetherStopped(application, installations, isRunningAccepted(application), options) },
     ...application.assess(installations, options),
   ])
-  const risks = [...runningRisks, ...findings.flatMap(({ risks = [] }) => risks)]
+  const risks = [...stillRunningRisks, ...findings.flatMap(({ risks = [] }) => risks)]
   refuseOpenRisks(risks, acceptedRisks)
   const edits = mergeZnodeEdits(
     findings.flatMap(({ edits }) => edits ?? []),
@@ -87,14 +87,14 @@ export function assessApplications(
   const appsToStop = affectedApps.filter(({ application }) => application.mustBeStopped)
   return {
     ...toNoteFields([
-      ...runningRisks.map(({ description }) => lossNote(description)),
+      ...stillRunningRisks.map(({ description }) => lossNote(description)),
       ...findings.flatMap(({ notes = [] }) => notes),
       ...detectedApps.flatMap(({ application, copies }) => describeCopies(application, copies)),
     ]),
     followUps: findings.flatMap(({ followUps = [] }) => followUps),
     edits,
     stoppedApps: appsToStop
-      .filter(({ application }) => !mayRun(application))
+      .filter(({ application }) => !isRunningAccepted(application))
       .map(({ application, installations }) => toStoppedApplication(application, installations, facts, edits)),
     accepted: acceptedRisks.filter(
       ({ what }) =>
@@ -110,7 +110,7 @@ export const addApplicationNotes = (
   { notes, keyNotes, followUps }: Pick<ApplicationsAssessment, 'notes' | 'keyNotes' | 'followUps'>,
 ): DcosPlan => ({
   ...plan,
-  notes: [...plan.notes, ...notes, ...followUps.map(text => `Afterwards: ${text}`)],
+  notes: [...plan.notes, ...notes, ...followUps.map(followUp => `Afterwards: ${followUp}`)],
   ...(keyNotes && { keyNotes: [...(plan.keyNotes ?? []), ...keyNotes] }),
   ...(followUps.length > 0 && { reportNotes: [...(plan.reportNotes ?? []), ...followUps] }),
 })
@@ -126,13 +126,13 @@ function findInstallations(
   const dcosRoots = knownInstall ? [knownInstall.root] : []
   const ownedNames = listOwnedNames(application)
   const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedNames)
-  const isListed = (root: string) => application.hasListedDisks?.(options, backup.get(application, root))
+  const hasListedDisks = (root: string) => application.hasListedDisks?.(options, backup.get(application, root))
   const isTouched = (root: string) => {
-    const overlaps = isAtOrBelow(root, top) || isAtOrBelow(top, root)
-    if (!overlaps || (!application.mustBeStopped && root !== '/')) return overlaps
+    const overlapsRestore = isAtOrBelow(root, top) || isAtOrBelow(top, root)
+    if (!overlapsRestore || (!application.mustBeStopped && root !== '/')) return overlapsRestore
     // A merge that has nothing left to take from the backup may still have topics to take from the disks.
-    if (changedRoots && !isListed(root)) return changedRoots.has(root)
-    return isAtOrBelow(root, top) || ownedNames.some(name => isAtOrBelow(top, joinZnodePath(root, name)))
+    if (changedRoots && !hasListedDisks(root)) return changedRoots.has(root)
+    return isAtOrBelow(root, top) || ownedNames.some(ownedName => isAtOrBelow(top, joinZnodePath(root, ownedName)))
   }
   const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...dcosRoots])].filter(isTouched).sort()
   // Nobody runs on a new copy, unless the operator lists its brokers.
@@ -144,15 +144,15 @@ function findInstallations(
     // Only a mirror or a whole restore changes an installation that the backup lacks.
     .filter(root => isReplacing || isCopy || dcosRoots.includes(root) || backup.get(application, root).size > 0)
     .map((root): RestoredInstallation => {
-      const [firstTree = new Map(), ...otherTrees] = liveTrees.map(tree => tree.get(application, root))
+      const [liveZnodes = new Map(), ...otherViews] = liveTrees.map(tree => tree.get(application, root))
       return {
         root,
         stop: root === knownInstall?.root ? knownInstall.stop : undefined,
         backup: backup.get(application, root),
-        live: firstTree,
-        isLiveDisputed: otherTrees.some(tree => !isSameZnodes(firstTree, tree)),
+        live: liveZnodes,
+        isLiveDisputed: otherViews.some(tree => !isSameZnodes(liveZnodes, tree)),
         mode,
-        covers: path => isAtOrBelow(joinZnodePath(root, path), top),
+        covers: relativePath => isAtOrBelow(joinZnodePath(root, relativePath), top),
         beginsAt: isAtOrBelow(root, top) ? '' : top.slice(root === '/' ? 1 : root.length + 1),
       }
     })
@@ -161,8 +161,8 @@ function findInstallations(
 
 /** Returns every path that has one of these names as a child, on the way to one of the paths. */
 function listRootsOfPaths(paths: readonly string[], ownedNames: readonly string[]): ReadonlySet<string> {
-  const names = new RegExp(`/(${ownedNames.join('|')})(?=/|$)`, 'g')
-  return new Set(paths.flatMap(path => [...path.matchAll(names)].map(({ index }) => path.slice(0, index) || '/')))
+  const namePattern = new RegExp(`/(${ownedNames.join('|')})(?=/|$)`, 'g')
+  return new Set(paths.flatMap(path => [...path.matchAll(namePattern)].map(({ index }) => path.slice(0, index) || '/')))
 }
 
 const isSameZnodes = (a: ApplicationZnodes, b: ApplicationZnodes): boolean =>
@@ -184,15 +184,15 @@ function findRunningRisk(
   { liveTrees }: ZookeeperRestoreFacts,
 ): readonly ApplicationRisk[] {
   const { id, name, mustBeStopped } = application
-  const listRunning = ({ root }: RestoredInstallation) =>
+  const listRunningServers = ({ root }: RestoredInstallation) =>
     liveTrees.flatMap(tree => listServers(application, tree.get(application, root)))
-  const running = mustBeStopped ? installations.filter(installation => listRunning(installation).length > 0) : []
+  const running = mustBeStopped ? installations.filter(installation => listRunningServers(installation).length > 0) : []
   if (running.length === 0) return []
-  const servers = [...new Set(running.flatMap(listRunning))].join(', ')
+  const serversText = [...new Set(running.flatMap(listRunningServers))].join(', ')
   return [
     {
       name: getRunningRiskName(id),
-      description: `${name} runs on the data in ${formatRoots(running)}: ${servers}. ${mustBeStopped?.reason}`,
+      description: `${name} runs on the data in ${formatRoots(running)}: ${serversText}. ${mustBeStopped?.reason}`,
       suggestions: [
         `stop ${name} on these servers, and try again. A killed one is listed until its session expires`,
         suggest`or add:  --accept ${getRunningRiskName(id)}`,
@@ -204,12 +204,12 @@ function findRunningRisk(
 function askWhetherStopped(
   application: Application,
   installations: readonly RestoredInstallation[],
-  mayRun: boolean,
+  isRunningAccepted: boolean,
   options: ApplicationOptions,
 ): readonly ApplicationRisk[] {
   const { id, name, mustBeStopped } = application
   const unseen =
-    mustBeStopped && !mayRun
+    mustBeStopped && !isRunningAccepted
       ? installations.filter(
           install => !mustBeStopped.showsServers(install) && !mustBeStopped.wasSeenStopped?.(install, options),
         )
@@ -252,18 +252,18 @@ function toStoppedApplication(
   edits: ZnodeEdits | undefined,
 ): StoppedApplication {
   const { id, name, mustBeStopped } = application
-  const counter = mustBeStopped?.startCounter
+  const counterPath = mustBeStopped?.startCounter
   return {
     id,
     name,
     roots: installations.map(({ root }) => root),
     mayBeUnreadable: liveTrees.length === 0,
     startCounters: installations.flatMap(installation => {
-      if (counter === undefined) return []
-      const path = joinZnodePath(installation.root, counter)
+      if (counterPath === undefined) return []
+      const path = joinZnodePath(installation.root, counterPath)
       const restoredText =
-        edits?.set.find(edit => edit.path === path)?.data ?? getRestoredZnode(installation, counter)?.text
-      const current = liveTrees.map(tree => tree.get(application, installation.root).get(counter)?.text)
+        edits?.set.find(edit => edit.path === path)?.data ?? getRestoredZnode(installation, counterPath)?.text
+      const current = liveTrees.map(tree => tree.get(application, installation.root).get(counterPath)?.text)
       return [{ path, values: [...new Set([...current, restoredText].flatMap(text => parseZnodeCounter(text) ?? []))] }]
     }),
   }

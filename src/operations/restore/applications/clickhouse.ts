@@ -22,18 +22,18 @@ export const clickhouseApplication: Application = {
     ...'block_numbers blocks columns leader_election log metadata mutations quorum temp'.split(' '),
   ],
   serverZnodes: 'replicas/*/is_active',
-  nameServer(path, znodes) {
-    const replica = path.slice(0, path.lastIndexOf('/'))
-    const host = /^host: (.+)$/m.exec(znodes.get(`${replica}/host`)?.text ?? '')?.[1]
-    return `replica ${getZnodeName(replica)}${host === undefined ? '' : ` on ${host}`}`
+  nameServer(serverZnodePath, znodes) {
+    const replicaPath = serverZnodePath.slice(0, serverZnodePath.lastIndexOf('/'))
+    const host = /^host: (.+)$/m.exec(znodes.get(`${replicaPath}/host`)?.text ?? '')?.[1]
+    return `replica ${getZnodeName(replicaPath)}${host === undefined ? '' : ` on ${host}`}`
   },
   mustBeStopped: {
     reason: 'It would give new rows the numbers of parts that it has already.',
     showsServers: ({ live }) => hasMarkers(clickhouseApplication, live),
   },
   assess(tables) {
-    const roots = formatShortList(tables.map(({ root }) => root))
-    const description = `This restores the metadata of ${formatCount(tables.length, 'ClickHouse table')} (${roots}). ${describeNewerParts(tables)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
+    const rootsText = formatShortList(tables.map(({ root }) => root))
+    const description = `This restores the metadata of ${formatCount(tables.length, 'ClickHouse table')} (${rootsText}). ${describeNewerParts(tables)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
     return [
       {
         notes: [

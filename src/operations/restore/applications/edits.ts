@@ -14,22 +14,22 @@ export function mergeZnodeEdits(
   editSets: readonly Partial<ZnodeEdits>[],
   installations: readonly RestoredInstallation[] | undefined,
 ): ZnodeEdits | undefined {
-  const set = editSets.flatMap(edits => edits.set ?? [])
-  const leaveOut = editSets.flatMap(edits => edits.leaveOut ?? [])
+  const dataEdits = editSets.flatMap(edits => edits.set ?? [])
+  const leftOutPaths = editSets.flatMap(edits => edits.leaveOut ?? [])
   const keptPaths = new Set(editSets.flatMap(edits => edits.keep ?? []))
   for (const { root, backup, live } of installations ?? []) {
     const isKept = (path: string) => isAtOrBelowAny(joinZnodePath(root, path), keptPaths)
     for (const [path, { text }] of live)
       if (text !== undefined && text !== backup.get(path)?.text && isKept(path))
-        set.push({ path: joinZnodePath(root, path), data: text })
-    for (const path of backup.keys()) if (!live.has(path) && isKept(path)) leaveOut.push(joinZnodePath(root, path))
+        dataEdits.push({ path: joinZnodePath(root, path), data: text })
+    for (const path of backup.keys()) if (!live.has(path) && isKept(path)) leftOutPaths.push(joinZnodePath(root, path))
   }
-  const edits = {
-    set: set.toSorted((a, b) => (a.path < b.path ? -1 : 1)),
-    leaveOut: leaveOut.toSorted(),
+  const mergedEdits = {
+    set: dataEdits.toSorted((a, b) => (a.path < b.path ? -1 : 1)),
+    leaveOut: leftOutPaths.toSorted(),
     keep: installations ? [] : [...keptPaths].sort(),
   }
-  return Object.values(edits).some(list => list.length > 0) ? edits : undefined
+  return Object.values(mergedEdits).some(editList => editList.length > 0) ? mergedEdits : undefined
 }
 
 /** Returns the data to write by path, parents first. Kafka's parent znodes have null, not empty data. */

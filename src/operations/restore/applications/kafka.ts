@@ -31,7 +31,7 @@ export const kafkaApplication: Application = {
     'brokers/ids/*',
     'brokers/topics/*/partitions/*/state',
     'cluster/id',
-    ...['topics', 'brokers', 'clients', 'users', 'ips'].map(kind => `config/${kind}/*`),
+    ...['topics', 'brokers', 'clients', 'users', 'ips'].map(entityType => `config/${entityType}/*`),
     'kafka-acl/*/*',
     'kafka-acl-extended/*/*/*',
     ...pendingRequests,
@@ -42,7 +42,7 @@ export const kafkaApplication: Application = {
   nameServer: (path, znodes) => nameKafkaBroker(getZnodeName(path), znodes),
   mustBeStopped: {
     reason: 'Its brokers remember newer epochs, and would ignore their controller or lose messages.',
-    showsServers: kafka => isSameKafkaCluster(kafka) && kafka.live.has('brokers/ids'),
+    showsServers: installation => isSameKafkaCluster(installation) && installation.live.has('brokers/ids'),
     wasSeenStopped(kafka, options) {
       const seen = listOwnReports(kafka, options).flatMap(({ broker, source }) =>
         source ? `brokers/ids/${broker}` : [],
@@ -51,12 +51,12 @@ export const kafkaApplication: Application = {
     },
     startCounter: 'controller_epoch',
   },
-  hasListedDisks: ({ kafkaReplicas }, backup) =>
-    kafkaReplicas.some(report => !backup || belongsToCluster(report, readKafkaClusterId(backup))),
+  hasListedDisks: ({ kafkaReplicas }, backupZnodes) =>
+    kafkaReplicas.some(report => !backupZnodes || belongsToCluster(report, readKafkaClusterId(backupZnodes))),
   assess(installations, options) {
-    for (const reports of Map.groupBy(options.kafkaReplicas, ({ source }) => source?.host).values())
-      refuseListOfOtherCluster(installations, reports)
-    return installations.flatMap(kafka => assessKafka(kafka, options))
+    for (const hostReports of Map.groupBy(options.kafkaReplicas, ({ source }) => source?.host).values())
+      refuseListOfOtherCluster(installations, hostReports)
+    return installations.flatMap(installation => assessKafka(installation, options))
   },
 }
 
@@ -70,14 +70,14 @@ const getRestoredClusterId = ({ backup, live }: RestoredInstallation): string | 
  */
 function refuseListOfOtherCluster(
   installations: readonly RestoredInstallation[],
-  reports: readonly KafkaLogDirReport[],
+  logDirReports: readonly KafkaLogDirReport[],
 ): void {
   const ids = installations.flatMap(kafka => getRestoredClusterId(kafka) ?? [])
-  const listed = [...new Set(reports.map(({ clusterId }) => clusterId))]
-  if (ids.length === 0 || listed.length === 0 || listed.some(id => id === undefined || ids.includes(id))) return
-  const host = reports[0]?.source?.host
+  const listedIds = [...new Set(logDirReports.map(({ clusterId }) => clusterId))]
+  if (ids.length === 0 || listedIds.length === 0 || listedIds.some(id => id === undefined || ids.includes(id))) return
+  const host = logDirReports[0]?.source?.host
   throw refusedError(
-    `The listed brokers${host === undefined ? '' : ` on ${host}`} have the cluster id ${formatShortList(listed.map(String))}, but the restored Kafka has ${formatShortList(ids)}. They would not start on it.`,
+    `The listed brokers${host === undefined ? '' : ` on ${host}`} have the cluster id ${formatShortList(listedIds.map(String))}, but the restored Kafka has ${formatShortList(ids)}. They would not start on it.`,
     suggest`if this backup was taken after the loss, choose an older one:  dcosctl backup list`,
     host === undefined
       ? 'or list the replicas of the brokers that belong to it'
@@ -86,43 +86,43 @@ function refuseListOfOtherCluster(
 }
 
 function describeNewClusterId(kafka: RestoredInstallation): ApplicationFindings {
-  const backedUp = readKafkaClusterId(kafka.backup)
+  const backupClusterId = readKafkaClusterId(kafka.backup)
   const liveId = readKafkaClusterId(kafka.live)
   if (liveId === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
-  const note = `${nameKafka(kafka.root)} gets the cluster id ${backedUp} in place of ${liveId}. Only brokers with that id in their meta.properties start.`
+  const note = `${nameKafka(kafka.root)} gets the cluster id ${backupClusterId} in place of ${liveId}. Only brokers with that id in their meta.properties start.`
   return { notes: [note] }
 }
 
 function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): readonly ApplicationFindings[] {
   const { root } = kafka
   if (!options.isExact) refuseUnsafeScope(kafka)
-  const replicas = selectKafkaReplicas(kafka, options)
-  const counters = advanceKafkaCounters(kafka, replicas, options)
-  const topics = planKafkaTopics(kafka, replicas, counters.controllerEpoch, options)
-  const settings = compareKafkaSettings(kafka, topics.withMessages, options)
-  const exactNote = `${nameKafka(root)} gets the backup's exact bytes. If its brokers have run since the backup, they will drop messages that they acknowledge.`
+  const logDirReports = selectKafkaReplicas(kafka, options)
+  const counterFindings = advanceKafkaCounters(kafka, logDirReports, options)
+  const topicFindings = planKafkaTopics(kafka, logDirReports, counterFindings.controllerEpoch, options)
+  const settingFindings = compareKafkaSettings(kafka, topicFindings.withMessages, options)
+  const exactBytesNote = `${nameKafka(root)} gets the backup's exact bytes. If its brokers have run since the backup, they will drop messages that they acknowledge.`
   return [
     findMigration(kafka),
     describeNewClusterId(kafka),
-    describeListedFolders(replicas),
-    ...(options.isExact ? [{ notes: [lossNote(exactNote)] }] : [counters, leaveOutPendingRequests(kafka)]),
-    topics,
-    settings,
+    describeListedFolders(logDirReports),
+    ...(options.isExact ? [{ notes: [lossNote(exactBytesNote)] }] : [counterFindings, leaveOutPendingRequests(kafka)]),
+    topicFindings,
+    settingFindings,
     { followUps: [`Start the brokers of ${nameKafka(root)}. Restart any that were running.`] },
   ]
 }
 
-const belongsToCluster = ({ clusterId }: KafkaLogDirReport, id: string | undefined): boolean =>
-  clusterId === undefined || clusterId === id
+const belongsToCluster = ({ clusterId }: KafkaLogDirReport, wantedClusterId: string | undefined): boolean =>
+  clusterId === undefined || clusterId === wantedClusterId
 
 const listOwnReports = (kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] =>
   options.kafkaReplicas.filter(report => belongsToCluster(report, getRestoredClusterId(kafka)))
 
 const describeListedFolders = (reports: readonly KafkaLogDirReport[]): ApplicationFindings => ({
-  notes: [...Map.groupBy(reports, ({ broker }) => broker)].flatMap(([broker, brokerReports]) => {
+  notes: [...Map.groupBy(reports, ({ broker }) => broker)].flatMap(([brokerId, brokerReports]) => {
     const host = brokerReports[0]?.source?.host
     const paths = brokerReports.map(({ source }) => source?.path)
-    return host === undefined ? [] : `Broker ${broker} on ${host} is stopped. Its log.dirs are ${paths.join(',')}.`
+    return host === undefined ? [] : `Broker ${brokerId} on ${host} is stopped. Its log.dirs are ${paths.join(',')}.`
   }),
 })
 
@@ -139,24 +139,24 @@ function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOp
 /** Refuses a restore by path that would leave out what must fit the restored part. */
 function refuseUnsafeScope(kafka: RestoredInstallation): void {
   const { root, backup, live, mode, beginsAt } = kafka
-  const onlyFlag = (path: string) => shell`--only ${`path:${joinZnodePath(root, path)}`}`
-  const [, topic] = /^(brokers\/topics\/[^/]+)\/./.exec(beginsAt) ?? []
-  if (topic !== undefined)
+  const formatOnlyFlag = (relativePath: string) => shell`--only ${`path:${joinZnodePath(root, relativePath)}`}`
+  const [, topicPath] = /^(brokers\/topics\/[^/]+)\/./.exec(beginsAt) ?? []
+  if (topicPath !== undefined)
     throw refusedError(
       `${joinZnodePath(root, beginsAt)} is a part of a Kafka topic, and must fit the rest of it.`,
-      suggest`restore the topic:  ${onlyFlag(topic)}`,
+      suggest`restore the topic:  ${formatOnlyFlag(topicPath)}`,
     )
   const isOtherCluster = readKafkaClusterId(live) !== undefined && !isSameKafkaCluster(kafka)
   if (mode === 'merge' && isOtherCluster)
     throw refusedError(
       `${nameKafka(root)} has the cluster id ${readKafkaClusterId(live)} now, and ${readKafkaClusterId(backup)} in the backup. A broker makes a new id when it finds none.`,
-      suggest`to replace it, use:  ${onlyFlag('')} --how overwrite`,
+      suggest`to replace it, use:  ${formatOnlyFlag('')} --how overwrite`,
     )
   const hasOldProducerIds = (readLastProducerId(live) ?? -1n) < (readLastProducerId(backup) ?? -1n)
   if (beginsAt.startsWith('brokers') && (!isLiveKafkaCurrent(kafka) || hasOldProducerIds))
     throw refusedError(
       `${nameKafka(root)} has lost more than its topics: its cluster id, its controller's epoch or its last producer id is missing or old.`,
-      suggest`restore all of it:  ${onlyFlag('')}`,
+      suggest`restore all of it:  ${formatOnlyFlag('')}`,
     )
 }
 

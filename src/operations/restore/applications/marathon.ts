@@ -17,7 +17,7 @@ export const marathonApplication: Application = {
   onDcos: { root: '/marathon', stop: `systemctl stop ${dcosUnits.marathon} on all masters` },
   znodes: [instances, 'state/framework-id', 'state/group', 'leader-curator/*', 'leader'],
   serverZnodes: 'leader-curator/*',
-  nameServer: (path, znodes) => znodes.get(path)?.text || getZnodeName(path),
+  nameServer: (serverZnodePath, znodes) => znodes.get(serverZnodePath)?.text || getZnodeName(serverZnodePath),
   assess: installations =>
     installations.map(installation => ({
       notes: installation.mode === 'whole' ? describeInstances(installation) : [askToStop(installation)],
@@ -41,10 +41,10 @@ const countMissing = (paths: ReadonlySet<string>, otherPaths: ReadonlySet<string
 
 function describeInstances({ backup, live }: RestoredInstallation): readonly Note[] {
   if (live.size === 0) return []
-  const backedUp = listInstances(backup)
+  const backupInstances = listInstances(backup)
   const liveInstances = listInstances(live)
-  const started = countMissing(liveInstances, backedUp)
-  const endedCount = countMissing(backedUp, liveInstances)
+  const started = countMissing(liveInstances, backupInstances)
+  const endedCount = countMissing(backupInstances, liveInstances)
   return omitFalse<Note>(
     started > 0 &&
       lossNote(`${started} instances were started since then. Marathon will not know them and will kill their tasks.`),

@@ -19,16 +19,16 @@ import { ApplicationZnodeCollector, joinZnodePath, leadsToPattern, listOwnedName
 /** @param onEphemeral called with the path and the session of every ephemeral znode */
 export async function collectApplicationZnodes(
   tree: Pick<DataTree, 'parentsFirst' | 'rules'>,
-  onEphemeral?: (path: ByteString, session: bigint) => void,
+  onEphemeral?: (path: ByteString, sessionId: bigint) => void,
 ): Promise<ApplicationZnodeCollector> {
   const collector = new ApplicationZnodeCollector(knownApplications)
   for await (const batch of tree.parentsFirst()) {
-    for (const [key, { data, ephemeralOwner, mtime }] of batch) {
-      const session = getClientVisibleOwner(ephemeralOwner, tree.rules)
-      if (session !== 0n) onEphemeral?.(key, session)
-      collector.add(znodeKeyToPath(key), () => ({
+    for (const [znodeKey, { data, ephemeralOwner, mtime }] of batch) {
+      const sessionId = getClientVisibleOwner(ephemeralOwner, tree.rules)
+      if (sessionId !== 0n) onEphemeral?.(znodeKey, sessionId)
+      collector.add(znodeKeyToPath(znodeKey), () => ({
         text: data?.toString() ?? '',
-        isEphemeral: session !== 0n,
+        isEphemeral: sessionId !== 0n,
         mtimeMs: mtime,
       }))
     }
@@ -55,31 +55,31 @@ export async function readZnodesByPatterns(
   collector: ApplicationZnodeCollector,
 ): Promise<void> {
   const prefixes = new Set(roots.map(root => (root === '/' ? '' : pathToByteString(root))))
-  const names = [...new Set(patterns.map(pattern => pattern.split('/')[0] ?? ''))]
+  const topLevelNames = [...new Set(patterns.map(pattern => pattern.split('/')[0] ?? ''))]
   const isWanted = (path: ByteString) =>
     [...path.matchAll(/\//g)].some(
       ({ index }) =>
         prefixes.has(path.slice(0, index)) && patterns.some(pattern => leadsToPattern(path.slice(index + 1), pattern)),
     )
-  const from = roots.flatMap(root => names.map(name => pathToByteString(joinZnodePath(root, name))))
+  const from = roots.flatMap(root => topLevelNames.map(name => pathToByteString(joinZnodePath(root, name))))
   const { unreadable } = await walkZnodes(pipe, from, { isWanted, onZnode: znode => addWalkedZnode(collector, znode) })
   addUnreadableZnodes(collector, unreadable)
 }
 
 /** Reads the live znodes of the installations that `path` is a part of. */
 export async function readEnclosingInstallations(
-  pipe: BatchClient,
+  client: BatchClient,
   path: string,
   collector: ApplicationZnodeCollector,
 ): Promise<void> {
-  const names = path.split('/')
+  const pathSegments = path.split('/')
   const listRoots = (application: Application) =>
-    names.flatMap((name, index) =>
-      listOwnedNames(application).includes(name) ? [names.slice(0, index).join('/') || '/'] : [],
+    pathSegments.flatMap((segment, index) =>
+      listOwnedNames(application).includes(segment) ? [pathSegments.slice(0, index).join('/') || '/'] : [],
     )
   for (const application of knownApplications) {
     const roots = listRoots(application)
-    if (roots.length > 0) await readZnodesByPatterns(pipe, roots, application.znodes, collector)
+    if (roots.length > 0) await readZnodesByPatterns(client, roots, application.znodes, collector)
   }
 }
 
@@ -94,8 +94,8 @@ export async function readLiveInstallations(
   const applications = knownApplications.filter(app => app.mustBeStopped && backup.listRoots(app).length > 0)
   if (applications.length === 0) return []
   const collector = new ApplicationZnodeCollector(knownApplications)
-  const readPromise = withBatchClient(ctx, async pipe => {
-    for (const app of applications) await readZnodesByPatterns(pipe, backup.listRoots(app), app.znodes, collector)
+  const readPromise = withBatchClient(ctx, async client => {
+    for (const app of applications) await readZnodesByPatterns(client, backup.listRoots(app), app.znodes, collector)
     return [collector]
   })
   return (await ignoreMissing(readPromise, error => error instanceof NoZookeeperServerError)) ?? []

@@ -12,8 +12,8 @@ export const joinZnodePath = (root: string, subpath: string): string =>
 /** True if the path matches the pattern, or leads to paths that do. */
 export function leadsToPattern(path: string, pattern: string): boolean {
   const names = path.split('/')
-  const segments = pattern.split('/')
-  return names.length <= segments.length && names.every((name, i) => segments[i] === '*' || segments[i] === name)
+  const globParts = pattern.split('/')
+  return names.length <= globParts.length && names.every((name, i) => globParts[i] === '*' || globParts[i] === name)
 }
 
 /** Returns the paths that match a pattern, in which `*` is any name. */
@@ -60,11 +60,11 @@ export const formatNamesForNote = (names: readonly string[], separator = ', '): 
 export function formatStopFirstNote(
   root: string,
   ownerText: string,
-  stop: string,
+  stopInstruction: string,
   servers: readonly string[] = [],
 ): string {
   const runningText = servers.length > 0 ? ` It runs on ${formatShortList(servers)}.` : ''
-  return `${root} is ${ownerText}. Stop this first, or it will overwrite the restored data: ${stop}.${runningText}`
+  return `${root} is ${ownerText}. Stop this first, or it will overwrite the restored data: ${stopInstruction}.${runningText}`
 }
 
 const noZnodes: ApplicationZnodes = new Map()
@@ -79,8 +79,8 @@ export class ApplicationZnodeCollector {
   constructor(applications: readonly Application[], wantsRoot: (root: string) => boolean = () => true) {
     for (const application of applications) {
       this.#znodesByApp.set(application, new Map())
-      for (const name of listOwnedNames(application))
-        this.#byOwnedName.set(name, [...(this.#byOwnedName.get(name) ?? []), application])
+      for (const ownedName of listOwnedNames(application))
+        this.#byOwnedName.set(ownedName, [...(this.#byOwnedName.get(ownedName) ?? []), application])
     }
     this.#ownedNames = new RegExp(`/(${[...this.#byOwnedName.keys()].join('|')})(?=/|$)`, 'g')
     this.#wantsRoot = wantsRoot
@@ -88,17 +88,17 @@ export class ApplicationZnodeCollector {
 
   /** @param readZnode called only if the znode is kept */
   add(path: string, readZnode: () => ApplicationZnode): void {
-    for (const { 1: name = '', index } of path.matchAll(this.#ownedNames)) {
+    for (const { 1: ownedName = '', index } of path.matchAll(this.#ownedNames)) {
       const root = path.slice(0, index) || '/'
       const subpath = path.slice(index + 1)
       if (!this.#wantsRoot(root)) continue
-      for (const application of this.#byOwnedName.get(name) ?? []) {
-        const roots = this.#znodesByApp.get(application)
-        if (!roots || !application.znodes.some(pattern => leadsToPattern(subpath, pattern))) continue
+      for (const application of this.#byOwnedName.get(ownedName) ?? []) {
+        const znodesByRoot = this.#znodesByApp.get(application)
+        if (!znodesByRoot || !application.znodes.some(pattern => leadsToPattern(subpath, pattern))) continue
         const znode = readZnode()
         // The children of an unreadable marker are unknown, and must not look like none.
         if (znode.text === undefined && application.markers.includes(subpath)) continue
-        roots.set(root, (roots.get(root) ?? new Map<string, ApplicationZnode>()).set(subpath, znode))
+        znodesByRoot.set(root, (znodesByRoot.get(root) ?? new Map<string, ApplicationZnode>()).set(subpath, znode))
       }
     }
   }
@@ -115,10 +115,10 @@ export class ApplicationZnodeCollector {
 }
 
 /** Lists each session with one of its znodes: `0x1000a (/shop/lock)`. */
-export const formatSessions = (ephemerals: ReadonlyMap<ByteString, bigint>): string =>
+export const formatSessions = (sessionByPath: ReadonlyMap<ByteString, bigint>): string =>
   formatShortList(
-    [...Map.groupBy([...ephemerals.keys()].sort(), path => ephemerals.get(path) ?? 0n)].map(
-      ([session, [firstKey = '', ...otherKeys]]) =>
-        `${formatHex(BigInt.asUintN(64, session))} (${znodeKeyToPath(firstKey)}${otherKeys.length > 0 ? ` and ${otherKeys.length} more` : ''})`,
+    [...Map.groupBy([...sessionByPath.keys()].sort(), path => sessionByPath.get(path) ?? 0n)].map(
+      ([sessionId, [firstPath = '', ...otherPaths]]) =>
+        `${formatHex(BigInt.asUintN(64, sessionId))} (${znodeKeyToPath(firstPath)}${otherPaths.length > 0 ? ` and ${otherPaths.length} more` : ''})`,
     ),
   )

@@ -31,23 +31,23 @@ async function findDockerNetwork(
   master: NodeName,
 ): Promise<'calico-is-off' | 'found' | 'missing'> {
   const host = await ctx.hosts.host(master)
-  const options = {
+  const runOptions = {
     runAs: 'root',
     variables: { address: host.address, key: dockerNetworksEtcdKey, calicoEnabledFile },
     timeoutMs: 30_000,
   } as const
-  const output = await runScriptOrThrow(host, "asking etcd for Docker's networks", networksScript, options)
+  const output = await runScriptOrThrow(host, "asking etcd for Docker's networks", networksScript, runOptions)
   if (output.trim() === 'off') return 'calico-is-off'
-  const networks = notFound.test(output) ? [] : parseEtcdV2Keys(output)
-  if (!networks) throw new OperationError(`etcd on ${master} does not list Docker's networks`)
-  return networks.some(({ value }) => value?.includes('"name":"calico"')) ? 'found' : 'missing'
+  const networkKeys = notFound.test(output) ? [] : parseEtcdV2Keys(output)
+  if (!networkKeys) throw new OperationError(`etcd on ${master} does not list Docker's networks`)
+  return networkKeys.some(({ value }) => value?.includes('"name":"calico"')) ? 'found' : 'missing'
 }
 
 const restartScript = readScript(import.meta, 'scripts/restart-running.sh')
 
 async function restartOn(ctx: ClusterContext, node: NodeName, signal: AbortSignal): Promise<void> {
-  const options = { runAs: 'root', args: calicoUnits, timeoutMs: 30_000, signal } as const
-  await runScriptOrThrow(await ctx.hosts.host(node), 'restarting Calico', restartScript, options)
+  const runOptions = { runAs: 'root', args: calicoUnits, timeoutMs: 30_000, signal } as const
+  await runScriptOrThrow(await ctx.hosts.host(node), 'restarting Calico', restartScript, runOptions)
 }
 
 /** The znode is emptied, not deleted: so the check after this step still knows that there was a network. */
@@ -66,12 +66,12 @@ export const restartCalicoHandler: ActionHandler<'restart-calico'> = {
     if (network === 'missing') await letAgentCreateNetwork(ctx)
     const nodes = [...listMasterNames(ctx), ...(await discoverAgents(ctx)).map(({ name }) => name)]
     // One agent that is out of reach must not keep the run from ending.
-    const failedNodes = await mapParallel(nodes, maxParallelNodes, name =>
-      restartOn(ctx, name, signal).then(
+    const failedNodes = await mapParallel(nodes, maxParallelNodes, nodeName =>
+      restartOn(ctx, nodeName, signal).then(
         () => [],
-        () => [name],
+        () => [nodeName],
       ),
-    ).then(lists => lists.flat())
+    ).then(failureLists => failureLists.flat())
     signal.throwIfAborted()
     const summary = `on ${formatCount(nodes.length - failedNodes.length, 'node')}`
     return failedNodes.length === 0 ? summary : `${summary}; NOT on ${formatShortList(failedNodes)}: restart it there`
@@ -80,9 +80,9 @@ export const restartCalicoHandler: ActionHandler<'restart-calico'> = {
 
 export const calicoNetworkCheck: GateCheck<'calico-network'> = async ({ node }, ctx) => {
   const wanted = "Docker's network calico in etcd"
-  const network = await findDockerNetwork(ctx, node)
-  if (network !== 'missing')
-    return { well: true, saw: network === 'found' ? 'it is in etcd' : 'Calico is turned off', wanted }
+  const networkStatus = await findDockerNetwork(ctx, node)
+  if (networkStatus !== 'missing')
+    return { well: true, saw: networkStatus === 'found' ? 'it is in etcd' : 'Calico is turned off', wanted }
   const wasCreated = await withZookeeperSession(ctx, session => session.exists(calicoNetworkCreatedZnode))
   if (!wasCreated) return { well: true, saw: 'it never had one', wanted }
   return {

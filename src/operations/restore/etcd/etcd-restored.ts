@@ -11,20 +11,20 @@ import { readSwapStates } from '../swap/masters.ts'
 import { countOnlyFlags, readEtcdRange } from './live-etcd.ts'
 import { parseStagedEtcd } from './stage-etcd-data.ts'
 
-export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, _signal, _again, info) => {
-  const run = info?.run
-  if (run === undefined) throw new Error('etcd-restored can only be asked in a run')
-  const messages = {
+export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, _signal, _again, gateInfo) => {
+  const runId = gateInfo?.run
+  if (runId === undefined) throw new Error('etcd-restored can only be asked in a run')
+  const verdictTexts = {
     well: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'one healthy etcd cluster with the restored keys',
     remedy: (node: NodeName) => suggest`see why:  ${buildNodeLogsCommand('etcd', node)}`,
   }
-  return checkEveryNode(masters, messages, node => findProblem(ctx, node, run))
+  return checkEveryNode(masters, verdictTexts, node => findProblem(ctx, node, runId))
 }
 
-async function findProblem(ctx: ClusterContext, node: NodeName, run: string): Promise<string | undefined> {
-  const [state] = await readSwapStates(ctx, [node], 'etcd', run)
-  const staged = state?.mark ? parseStagedEtcd(state.laid) : undefined
+async function findProblem(ctx: ClusterContext, node: NodeName, runId: string): Promise<string | undefined> {
+  const [swapState] = await readSwapStates(ctx, [node], 'etcd', runId)
+  const staged = swapState?.mark ? parseStagedEtcd(swapState.laid) : undefined
   if (!staged) return 'lacks the restored data'
   // A read goes through the leader, so it succeeds only on a member that is part of a quorum.
   const liveRange = await readEtcdRange(ctx, node, ...countOnlyFlags)

@@ -31,13 +31,13 @@ export interface LiveEtcdRange {
 export async function readEtcdRange(
   ctx: ClusterContext,
   node: NodeName,
-  ...flags: readonly string[]
+  ...etcdctlFlags: readonly string[]
 ): Promise<LiveEtcdRange> {
   const host = await ctx.hosts.host(node)
   const output = await runScriptOrThrow(host, 'asking etcd', etcdctlScript, {
     runAs: 'root',
     variables: { address: host.address },
-    args: ['get', '', '--from-key', ...flags],
+    args: ['get', '', '--from-key', ...etcdctlFlags],
     timeoutMs: 30_000,
     maxBytes: maxAnswerBytes,
   })

@@ -21,22 +21,22 @@ export const getEtcdRequiredKib = (snapshotBytes: number): number => 2 * Math.ce
 export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
   const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, backup, 'etcd', options)
-  const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
-  const [snapshot, liveEtcd] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
+  const dcosVersions = await requireMatchingDcosVersion(ctx, backup, options.identity)
+  const [snapshotBytes, liveEtcd] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
   const masters = listMasterNames(ctx)
   const timeouts = getGateTimeouts(ctx.file)
-  const minKib = getEtcdRequiredKib(snapshot.length)
+  const minKib = getEtcdRequiredKib(snapshotBytes.length)
   return buildRestoreEtcdPlan({
     cluster: ctx.file.cluster,
     masters,
-    version: versions.now,
+    version: dcosVersions.now,
     minKib,
     accepted: options.accepted,
     timeouts,
     stageAction: { do: 'lay-etcd-image', masters, source, room: minKib },
     notes: [
-      ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshot), liveEtcd),
-      formatRestoreVersionNote(versions),
+      ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshotBytes), liveEtcd),
+      formatRestoreVersionNote(dcosVersions),
       stopNote(
         `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(timeouts.master.within)}.`,
       ),
@@ -75,20 +75,20 @@ type CurrentEtcd =
 /** Describes what a restore of etcd would change. Values are compared, but never shown. Pure. */
 function previewEtcdRestore(
   takenAt: string,
-  backup: Pick<EtcdSnapshotSummary, 'revision' | 'keys'>,
+  snapshotSummary: Pick<EtcdSnapshotSummary, 'revision' | 'keys'>,
   liveEtcd: CurrentEtcd,
 ): readonly Note[] {
-  const summary = lossNote(
-    `The snapshot is from ${takenAt}: ${formatCount(backup.keys.size, 'key')} at revision ${backup.revision}. Everything written to etcd since then is lost.`,
+  const summaryNote = lossNote(
+    `The snapshot is from ${takenAt}: ${formatCount(snapshotSummary.keys.size, 'key')} at revision ${snapshotSummary.revision}. Everything written to etcd since then is lost.`,
   )
   if ('reason' in liveEtcd)
-    return [summary, `The current etcd can't be read (${liveEtcd.reason}), so the differences are unknown.`]
-  const isSame = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0
+    return [summaryNote, `The current etcd can't be read (${liveEtcd.reason}), so the differences are unknown.`]
+  const haveSameBytes = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0
   return [
-    summary,
+    summaryNote,
     `etcd now has ${formatCount(liveEtcd.count, 'key')} at revision ${liveEtcd.revision}.`,
     ...(liveEtcd.keys
-      ? describeNamedDifferences(compareByName(backup.keys, liveEtcd.keys, isSame), 'key')
+      ? describeNamedDifferences(compareByName(snapshotSummary.keys, liveEtcd.keys, haveSameBytes), 'key')
       : ['They could not be read at once, so the differences are unknown.']),
   ]
 }

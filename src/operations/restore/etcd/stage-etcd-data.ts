@@ -62,15 +62,15 @@ export async function stageEtcdSnapshot(
   const folder = getSwapDataFolder('etcd', stepContext.run)
   const path = `${folder}/snapshot.db`
   const runAs = getDefaultSwappedServiceAndFolders('etcd')
-  const targets = masters.map(node => ({ host: () => ctx.hosts.host(node), runAs, path }))
-  const upload = await uploadInChunks(targets, bytesToStream(snapshot), stepContext.signal)
-  const description = `image=${image} epoch=none bytes=${upload.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
+  const uploadTargets = masters.map(node => ({ host: () => ctx.hosts.host(node), runAs, path }))
+  const uploadResult = await uploadInChunks(uploadTargets, bytesToStream(snapshot), stepContext.signal)
+  const stagedInfo = `image=${image} epoch=none bytes=${uploadResult.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
   await runOnEachMaster(masters, node => {
     const { name, url } = describeMember(ctx, node)
     const buildScript = withVariables(buildMemberScript, {
       folder,
       etcdctl: etcdctlPath,
-      sha256: upload.sha256,
+      sha256: uploadResult.sha256,
       members: initialCluster,
       name,
       peerUrl: url,
@@ -79,7 +79,7 @@ export async function stageEtcdSnapshot(
     })
     return runSwapScript(ctx, node, 'etcd', stepContext, buildStagedDataScript, {
       buildScript,
-      description: description,
+      description: stagedInfo,
     })
   })
   return `${formatCount(keys.size, 'key')} at revision ${revision}, on ${masters.join(', ')}`
@@ -87,8 +87,8 @@ export async function stageEtcdSnapshot(
 
 /** Returns what the restored etcd must serve, from the description that staging left on a master. */
 export function parseStagedEtcd(
-  description: string,
+  stagedInfo: string,
 ): { readonly clusterId: string; readonly revision: number; readonly keys: number } | undefined {
-  const [, clusterId, revision, keys] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(description) ?? []
-  return clusterId === undefined ? undefined : { clusterId, revision: Number(revision), keys: Number(keys) }
+  const [, clusterId, revision, keyCount] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(stagedInfo) ?? []
+  return clusterId === undefined ? undefined : { clusterId, revision: Number(revision), keys: Number(keyCount) }
 }

@@ -10,21 +10,21 @@ import { formatNames } from '../compare-by-name.ts'
 import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
 
 export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal) => {
-  const messages = {
+  const verdictTexts = {
     well: `on ${node}`,
     wanted: 'a dump of the IAM database',
     remedy: () => suggest`see why:  ${buildNodeLogsCommand('iamDatabase', node)}`,
   }
-  return checkEveryNode([node], messages, () => summarizeCurrentIam(ctx, node, signal).then(() => undefined))
+  return checkEveryNode([node], verdictTexts, () => summarizeCurrentIam(ctx, node, signal).then(() => undefined))
 }
 
 export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source }, ctx, signal) => {
-  const [backup, liveDump] = await Promise.all([
+  const [backupDump, liveDump] = await Promise.all([
     summarizeBackedUpIam(ctx, source),
     summarizeCurrentIam(ctx, node, signal),
   ])
-  const wanted = `the ${formatCount(backup.users.size, 'user')} and all other rows of the backup`
-  const changedTables = listDifferentTables(backup, liveDump)
+  const wanted = `the ${formatCount(backupDump.users.size, 'user')} and all other rows of the backup`
+  const changedTables = listDifferentTables(backupDump, liveDump)
   const users = formatCount(liveDump.users.size, 'user')
   if (changedTables.length === 0) return { well: true, saw: `${users}; every table is as in the backup`, wanted }
   return {

@@ -35,7 +35,7 @@ export async function summarizeCurrentIam(
   return summary
 }
 
-export function listDifferentTables(backup: IamDumpSummary, liveDump: IamDumpSummary): readonly string[] {
-  const { added, lost, changed } = compareByName(backup.tables, liveDump.tables)
+export function listDifferentTables(backupDump: IamDumpSummary, liveDump: IamDumpSummary): readonly string[] {
+  const { added, lost, changed } = compareByName(backupDump.tables, liveDump.tables)
   return [...added, ...lost, ...changed].sort()
 }

@@ -21,7 +21,7 @@ import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from '
 export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
   const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, backup, 'iam-database', options)
-  const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, backup, options.identity)
   const backupDump = await summarizeBackedUpIam(ctx, source)
   const { node, current } = await findMasterWithDatabase(ctx)
   const skipsDump = 'reason' in current
@@ -41,7 +41,7 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
     accepted: options.accepted.filter(({ what }) => skipsDump || what !== unsavedIamAcceptFlagValue),
     notes: omitFalse<Note>(
       ...previewIamRestore(backup.started, backupDump, current),
-      formatRestoreVersionNote(versions),
+      formatRestoreVersionNote(dcosVersions),
       stopNote(
         'Bouncer and Admin Router are restarted on one master at a time. Requests through that master fail meanwhile. Tasks keep running.',
       ),
@@ -69,24 +69,24 @@ async function findMasterWithDatabase(
 /** Describes what the restore would change. It names users and tables, and shows no values. */
 function previewIamRestore(
   takenAt: string,
-  backup: IamDumpSummary,
+  backupDump: IamDumpSummary,
   liveDump: IamDumpSummary | { readonly reason: string },
 ): readonly Note[] {
-  const summary = lossNote(
-    `The dump is from ${takenAt}: ${formatCount(backup.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
+  const summaryNote = lossNote(
+    `The dump is from ${takenAt}: ${formatCount(backupDump.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
   )
   if ('reason' in liveDump)
     return [
-      summary,
+      summaryNote,
       wayBackNote(`The current database can't be read (${liveDump.reason}). It is replaced WITHOUT being saved.`),
     ]
-  const otherTables = listDifferentTables(backup, liveDump).filter(table => table !== 'users')
+  const otherTables = listDifferentTables(backupDump, liveDump).filter(table => table !== 'users')
   return omitFalse<Note>(
-    summary,
+    summaryNote,
     `The database now has ${formatCount(liveDump.users.size, 'user')}.`,
-    ...describeNamedDifferences(compareByName(backup.users, liveDump.users), 'user'),
+    ...describeNamedDifferences(compareByName(backupDump.users, liveDump.users), 'user'),
     otherTables.length > 0 && changeNote(`Other tables that change: ${formatNames(otherTables)}.`),
-    backup.signingKey !== liveDump.signingKey &&
+    backupDump.signingKey !== liveDump.signingKey &&
       changeNote('The backup has another key for signing login tokens, so everybody must log in again.'),
   )
 }

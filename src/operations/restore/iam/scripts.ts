@@ -8,39 +8,39 @@ import { iamBackupCommand, iamRestoreCommand } from '../../../cluster/dcos/progr
 import { bouncerRunLocation, bouncerSigningKeyFile } from '../../../cluster/dcos/service-data.ts'
 import { buildJournalctlCommand, dcosUnits } from '../../../cluster/dcos/units.ts'
 
-const getRunFolder = (run: string): string => `${dcosctlDataDirOnNode}/${escapeUnitName(run)}`
+const getRunFolder = (runId: string): string => `${dcosctlDataDirOnNode}/${escapeUnitName(runId)}`
 
 /** Returns the file on the master that keeps the database as it was before the restore. */
-export const getSavedIamDumpPath = (run: string): string => `${getRunFolder(run)}/iam-before.sql`
+export const getSavedIamDumpPath = (runId: string): string => `${getRunFolder(runId)}/iam-before.sql`
 
 /** The backup's dump is kept in memory (tmpfs), so that it reaches no disk and a reboot removes it. */
 const uploadFolder = '/run/dcosctl'
-export const getUploadedIamDumpPath = (run: string): string => `${uploadFolder}/${escapeUnitName(run)}-iam.sql`
+export const getUploadedIamDumpPath = (runId: string): string => `${uploadFolder}/${escapeUnitName(runId)}-iam.sql`
 
 export const prepareUploadFolderScript = withVariables(readScript(import.meta, 'scripts/prepare-upload.sh'), {
   folder: uploadFolder,
 })
 
-const buildSaveAndLoadScript = (run: string, variables: ScriptVariables): string =>
+const buildSaveAndLoadScript = (runId: string, variables: ScriptVariables): string =>
   withVariables(readScript(import.meta, 'scripts/save-and-load.sh'), {
     base: dcosctlDataDirOnNode,
-    folder: getRunFolder(run),
-    saved: getSavedIamDumpPath(run),
+    folder: getRunFolder(runId),
+    saved: getSavedIamDumpPath(runId),
     dumpCommand: iamBackupCommand,
     loadCommand: iamRestoreCommand,
     ...variables,
   })
 
-export const buildSaveIamScript = (run: string): string =>
-  buildSaveAndLoadScript(run, { savesFirst: 'yes', dump: '', sha256: '' })
+export const buildSaveIamScript = (runId: string): string =>
+  buildSaveAndLoadScript(runId, { savesFirst: 'yes', dump: '', sha256: '' })
 
 /** @param savesFirst saves the database once more, since the run may have been paused after the first time */
-export const buildRestoreIamScript = (run: string, sha256: string, savesFirst: boolean): string =>
-  buildSaveAndLoadScript(run, { savesFirst: savesFirst ? 'yes' : '', dump: getUploadedIamDumpPath(run), sha256 })
+export const buildRestoreIamScript = (runId: string, sha256: string, savesFirst: boolean): string =>
+  buildSaveAndLoadScript(runId, { savesFirst: savesFirst ? 'yes' : '', dump: getUploadedIamDumpPath(runId), sha256 })
 
-export const buildReloadIamScript = (run: string): string =>
+export const buildReloadIamScript = (runId: string): string =>
   withVariables(readScript(import.meta, 'scripts/reload.sh'), {
-    folder: getRunFolder(run),
+    folder: getRunFolder(runId),
     key: bouncerSigningKeyFile,
     removeScript: wrapScriptAsUser(bouncerRunLocation, 'rm -f "$1"'),
     bouncer: dcosUnits.iam,

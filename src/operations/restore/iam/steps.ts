@@ -34,8 +34,8 @@ export const restoreIamHandler: ActionHandler<'restore-iam'> = {
     const { node, source, unsaved } = action
     const { state } = await probeNodeScriptState(ctx, node, stepContext)
     // A script that has started owns the uploaded file, and is only followed.
-    const isStarted = state !== 'absent' && state !== 'claimed'
-    const sha256 = isStarted ? '' : await uploadDump(action, ctx, stepContext)
+    const isScriptStarted = state !== 'absent' && state !== 'claimed'
+    const sha256 = isScriptStarted ? '' : await uploadDump(action, ctx, stepContext)
     const script = buildRestoreIamScript(stepContext.run, sha256, !unsaved)
     await runNodeScriptOrThrow(ctx, { node, script, label: 'restore of the IAM database' }, stepContext)
     await disarmRestartTimer(await ctx.hosts.host(node), getCleanUpTimerName(stepContext))
@@ -52,18 +52,18 @@ async function uploadDump(
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<string> {
-  const dump = await readBackedUpIamDump(ctx, source)
+  const dumpBytes = await readBackedUpIamDump(ctx, source)
   const path = getUploadedIamDumpPath(stepContext.run)
   const host = () => ctx.hosts.host(node)
-  const asRoot = { runAs: 'root', timeoutMs: 30_000 } as const
-  await runScriptOrThrow(await host(), 'preparing a folder for the dump', prepareUploadFolderScript, asRoot)
-  const timer = {
+  const runOptions = { runAs: 'root', timeoutMs: 30_000 } as const
+  await runScriptOrThrow(await host(), 'preparing a folder for the dump', prepareUploadFolderScript, runOptions)
+  const cleanUpTimer = {
     ...getCleanUpTimerName(stepContext),
     script: withVariables('rm -f "$path"', { path }),
     seconds: removeDumpAfterSeconds,
   }
-  await armRestartTimer(await host(), timer)
-  return (await uploadInChunks([{ host, runAs: 'root', path }], bytesToStream(dump), stepContext.signal)).sha256
+  await armRestartTimer(await host(), cleanUpTimer)
+  return (await uploadInChunks([{ host, runAs: 'root', path }], bytesToStream(dumpBytes), stepContext.signal)).sha256
 }
 
 export const reloadIamHandler: ActionHandler<'reload-iam'> = {

@@ -7,37 +7,37 @@ import { findMetronomeLeader } from '../../../cluster/discovery/metronome.ts'
 import { type RestorePlanner, rejectInapplicableRestoreOptions } from '../options.ts'
 import { readBackedUpJobs } from './put-job.ts'
 
-export const planMetronomeRestore: RestorePlanner = async (ctx, backup, options) => {
+export const planMetronomeRestore: RestorePlanner = async (ctx, manifest, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
-  const { where: store } = await ctx.store()
-  const source = pinBackupObjectByName(store, backup, 'metronome/jobs.json', options)
-  const backedUp = await readBackedUpJobs(ctx, source)
+  const { where: storeLocation } = await ctx.store()
+  const source = pinBackupObjectByName(storeLocation, manifest, 'metronome/jobs.json', options)
+  const backedUpJobs = await readBackedUpJobs(ctx, source)
   const { metronome } = await findMetronomeLeader(ctx)
   const liveJobs = await fetchAllJobs(metronome)
   const { how, accepted } = options
-  return buildRestoreJobsPlan(compareJobs(backedUp, liveJobs), { cluster: ctx.file.cluster, source, how, accepted })
+  return buildRestoreJobsPlan(compareJobs(backedUpJobs, liveJobs), { cluster: ctx.file.cluster, source, how, accepted })
 }
 
-function compareJobs(backedUp: readonly MetronomeJob[], liveJobs: readonly MetronomeJob[]): readonly ComparedJob[] {
-  const liveById = new Map(liveJobs.map(job => [job.id, job]))
-  const backedUpIds = new Set(backedUp.map(({ id }) => id))
+function compareJobs(backedUpJobs: readonly MetronomeJob[], liveJobs: readonly MetronomeJob[]): readonly ComparedJob[] {
+  const liveById = new Map(liveJobs.map(liveJob => [liveJob.id, liveJob]))
+  const backedUpIds = new Set(backedUpJobs.map(({ id }) => id))
   const extraJobs = liveJobs.filter(({ id }) => !backedUpIds.has(id))
   return [
-    ...backedUp.map(job => compareJob(job, liveById.get(job.id))),
-    ...extraJobs.map(job => ({
-      id: job.id,
+    ...backedUpJobs.map(backedUpJob => compareJob(backedUpJob, liveById.get(backedUpJob.id))),
+    ...extraJobs.map(extraJob => ({
+      id: extraJob.id,
       is: 'surplus' as const,
       fields: [],
-      was: hashJobAndSchedules(job),
+      was: hashJobAndSchedules(extraJob),
       runsBy: [],
-      dependsOn: getDependencyIds(job),
+      dependsOn: getDependencyIds(extraJob),
     })),
   ].toSorted((a, b) => (a.id < b.id ? -1 : 1))
 }
 
 function compareJob(job: MetronomeJob, liveJob: MetronomeJob | undefined): ComparedJob {
-  const enabledIds = [...getJobSchedules(job)].filter(([, schedule]) => schedule.enabled !== false).map(([id]) => id)
-  const baseFields = { id: job.id, runsBy: enabledIds, dependsOn: getDependencyIds(job) }
+  const scheduleIds = [...getJobSchedules(job)].filter(([, schedule]) => schedule.enabled !== false).map(([id]) => id)
+  const baseFields = { id: job.id, runsBy: scheduleIds, dependsOn: getDependencyIds(job) }
   if (!liveJob) return { ...baseFields, is: 'missing', fields: [], was: [] }
   const fields = diffJobs(job, liveJob)
   return { ...baseFields, is: fields.length === 0 ? 'same' : 'differs', fields, was: hashJobAndSchedules(liveJob) }

@@ -39,9 +39,9 @@ export const putJobHandler: ActionHandler<'put-job'> = {
     if (!liveJob) await sendJobChange(metronome, 'POST', '/v1/jobs', toSubmittableJob(desiredJob))
     else if (!isSameJobSpec(desiredJob, liveJob))
       await sendJobChange(metronome, 'PUT', jobPath(id), toSubmittableJob(desiredJob))
-    await putSchedules(desiredJob, liveJob, (method, schedule, body) => {
+    await putSchedules(desiredJob, liveJob, (method, schedulePath, body) => {
       signal.throwIfAborted()
-      return sendJobChange(metronome, method, `${jobPath(id)}/schedules${schedule}`, body)
+      return sendJobChange(metronome, method, `${jobPath(id)}/schedules${schedulePath}`, body)
     })
     const updatedJob = await fetchJob(metronome, id)
     const differences = updatedJob ? diffJobs(desiredJob, updatedJob) : ['it is not there']
@@ -72,7 +72,7 @@ const formatJobChanged = (id: string): string =>
 
 const jobPath = (id: string): string => `/v1/jobs/${encodeURIComponent(id)}`
 
-type Send = (method: 'POST' | 'PUT' | 'DELETE', schedule: string, body?: object) => Promise<void>
+type Send = (method: 'POST' | 'PUT' | 'DELETE', schedulePath: string, body?: object) => Promise<void>
 
 /**
  * Makes a job's schedules match the backup. Deletes extra schedules first, because Metronome allows only one per job
@@ -81,11 +81,11 @@ type Send = (method: 'POST' | 'PUT' | 'DELETE', schedule: string, body?: object)
 async function putSchedules(desiredJob: MetronomeJob, liveJob: MetronomeJob | undefined, send: Send): Promise<void> {
   const oldSchedules: ReturnType<typeof getJobSchedules> = liveJob ? getJobSchedules(liveJob) : new Map()
   const newSchedules = getJobSchedules(desiredJob)
-  const pathOf = (id: string) => `/${encodeURIComponent(id)}`
-  for (const id of oldSchedules.keys()) if (!newSchedules.has(id)) await send('DELETE', pathOf(id))
+  const toSchedulePath = (id: string) => `/${encodeURIComponent(id)}`
+  for (const id of oldSchedules.keys()) if (!newSchedules.has(id)) await send('DELETE', toSchedulePath(id))
   for (const [id, schedule] of newSchedules) {
     if (!oldSchedules.has(id)) await send('POST', '', schedule)
-    else if (!isSameJobSchedule(schedule, oldSchedules.get(id))) await send('PUT', pathOf(id), schedule)
+    else if (!isSameJobSchedule(schedule, oldSchedules.get(id))) await send('PUT', toSchedulePath(id), schedule)
   }
 }
 

@@ -36,33 +36,33 @@ import { describeTaskLoss, previewLogRebuild, previewLogRestore, summarizeRegist
  */
 const spareSpaceKib = 64 * 1024
 
-export const planReplicatedLogRestore: RestorePlanner = async (ctx, backup, options) => {
+export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into'])
-  const { source, images, bytes } = await findBestLogCopy(ctx, backup, options)
-  const versions = await requireMatchingDcosVersion(ctx, backup, options.identity)
+  const { source, images, bytes } = await findBestLogCopy(ctx, manifest, options)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, options.identity)
   const masters = listMasterNames(ctx)
   const timeouts = getGateTimeouts(ctx.file)
   const requiredFreeKib = Math.ceil(bytes / 1024) + spareSpaceKib
   const liveRegistry = await getMesosLeaderClient(ctx)
     .then(fetchRegistry)
     .catch((error: unknown) => ({ reason: errorMessage(error) }))
-  const registry = summarizeRegistryInLogs(images)
-  const losses = registry ? describeTaskLoss(registry, liveRegistry) : []
-  const risks = losses.map(description => ({ name: taskLossRisk, description }))
+  const backupRegistry = summarizeRegistryInLogs(images)
+  const taskLossTexts = backupRegistry ? describeTaskLoss(backupRegistry, liveRegistry) : []
+  const risks = taskLossTexts.map(description => ({ name: taskLossRisk, description }))
   return buildRestoreReplicatedLogsPlan({
     cluster: ctx.file.cluster,
     masters,
-    version: versions.now,
+    version: dcosVersions.now,
     minKib: requiredFreeKib,
     accepted: [...options.accepted, ...requireAccepted(risks, options.acceptedRisks ?? [])],
     timeouts,
     stageAction: { do: 'lay-log-image', masters, source, room: requiredFreeKib },
     notes: [
-      ...losses.map(lossNote),
-      ...previewLogRestore({ takenAt: backup.started, images, liveRegistry }),
-      formatRestoreVersionNote(versions),
+      ...taskLossTexts.map(lossNote),
+      ...previewLogRestore({ takenAt: manifest.started, images, liveRegistry }),
+      formatRestoreVersionNote(dcosVersions),
       stopNote(
-        `The Mesos masters are stopped for a short time. ${losses.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(timeouts.master.within)}.`,
+        `The Mesos masters are stopped for a short time. ${taskLossTexts.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(timeouts.master.within)}.`,
       ),
       wayBackNote(
         'The old logs are kept on each master in .dcosctl-restore-RUN/old, next to the new ones. Delete them when you no longer need them.',
@@ -80,7 +80,7 @@ export async function planReplicatedLogRebuild(
   node: string,
   accepted: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
-  const sourceNodes = listMasterNames(ctx).filter(name => name !== node)
+  const sourceNodes = listMasterNames(ctx).filter(masterName => masterName !== node)
   if (sourceNodes.length === 0)
     throw refusedError(
       `${node} is the only master: empty logs would be a new, empty registry.`,
@@ -106,13 +106,13 @@ export async function planReplicatedLogRebuild(
  * @throws DcosctlError REFUSED if emptying one more log would lose the registry
  */
 async function requireFullLogs(ctx: ClusterContext, node: string, otherMasters: readonly string[]): Promise<void> {
-  const states = await Promise.all(
+  const recoveryStates = await Promise.all(
     otherMasters.map(async name => ({ name, recovered: (await getMasterHealth(ctx, name)).recovered })),
   )
-  const unrecovered = states.filter(({ recovered }) => !recovered).map(({ name }) => name)
-  if (canRecoverEmptyReplicatedLogs(otherMasters.length - unrecovered.length, otherMasters.length + 1)) return
+  const unrecoveredMasters = recoveryStates.filter(({ recovered }) => !recovered).map(({ name }) => name)
+  if (canRecoverEmptyReplicatedLogs(otherMasters.length - unrecoveredMasters.length, otherMasters.length + 1)) return
   throw refusedError(
-    `${unrecovered.join(' and ')} ${unrecovered.length === 1 ? 'has' : 'have'} no log to fill ${node} from.`,
+    `${unrecoveredMasters.join(' and ')} ${unrecoveredMasters.length === 1 ? 'has' : 'have'} no log to fill ${node} from.`,
     restoreReplicatedLogsSuggestion,
   )
 }
@@ -129,13 +129,13 @@ interface Copy {
  */
 export async function findBestLogCopy(
   ctx: ClusterContext,
-  backup: Manifest,
+  manifest: Manifest,
   options: Pick<RestoreOptions, 'identity'>,
 ): Promise<Copy> {
   const store = await ctx.store()
   const copies: Copy[] = []
   const failures: { readonly object: string; readonly error: unknown }[] = []
-  for (const { source, object } of pinBackupObjectsOfKind(store.where, backup, 'replicated-logs', options)) {
+  for (const { source, object } of pinBackupObjectsOfKind(store.where, manifest, 'replicated-logs', options)) {
     try {
       const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
       const images = await readPreparedLogs(plain())
@@ -147,7 +147,7 @@ export async function findBestLogCopy(
   const [bestCopy] = copies.toSorted((a, b) => getRegistryLogEnd(b.images) - getRegistryLogEnd(a.images))
   if (bestCopy) return bestCopy
   throw new DcosctlError('REFUSED', {
-    what: `No copy of the replicated logs in ${backup.backup} can be restored: ${failures.map(({ object, error }) => `${object}: ${errorMessage(error)}`).join('; ')}.`,
+    what: `No copy of the replicated logs in ${manifest.backup} can be restored: ${failures.map(({ object, error }) => `${object}: ${errorMessage(error)}`).join('; ')}.`,
     state: 'Nothing was changed.',
     next: [suggest`see from which backups they can be restored:  dcosctl backup list`],
     cause: failures[0]?.error,

@@ -21,21 +21,21 @@ export interface LogRestorePreviewInput {
   readonly liveRegistry: CurrentRegistry
 }
 
-export function summarizeRegistryInLogs(images: PreparedLogs): RegistrySummary | undefined {
-  const registry = images.get('replicated_log')?.replica.variables.get(registryVariableName)
-  return registry && summarizeRegistryVariable(registry)
+export function summarizeRegistryInLogs(preparedLogs: PreparedLogs): RegistrySummary | undefined {
+  const registryVariable = preparedLogs.get('replicated_log')?.replica.variables.get(registryVariableName)
+  return registryVariable && summarizeRegistryVariable(registryVariable)
 }
 
 /** Names the agents that the restore takes out of service. One that is idle now may have tasks by then. */
-export function describeTaskLoss(backup: RegistrySummary, registry: CurrentRegistry): readonly string[] {
-  const [agents, alreadyOut] = 'reason' in registry ? [[], []] : [registry.agents, listAgentsOutOfService(registry)]
-  const affectedAgents = listAgentsOutOfService(backup)
-    .map(agent => ({ ...agent, hostname: agent.hostname ?? agents.find(({ id }) => id === agent.id)?.hostname }))
+export function describeTaskLoss(backupRegistry: RegistrySummary, registry: CurrentRegistry): readonly string[] {
+  const [liveAgents, alreadyOut] = 'reason' in registry ? [[], []] : [registry.agents, listAgentsOutOfService(registry)]
+  const affectedAgents = listAgentsOutOfService(backupRegistry)
+    .map(agent => ({ ...agent, hostname: agent.hostname ?? liveAgents.find(({ id }) => id === agent.id)?.hostname }))
     .filter(agent => !alreadyOut.some(otherAgent => isSameAgent(agent, otherAgent)))
-  return [...Map.groupBy(affectedAgents, ({ reason }) => reason)].map(([reason, group]) =>
+  return [...Map.groupBy(affectedAgents, ({ reason }) => reason)].map(([reason, agentGroup]) =>
     describeAgentsOutOfService(
       reason,
-      group.map(({ hostname, id = '' }) => hostname ?? id),
+      agentGroup.map(({ hostname, id = '' }) => hostname ?? id),
     ),
   )
 }
@@ -47,11 +47,11 @@ export const describeAgentsWithoutOffers = (names: readonly string[]): string =>
   `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(names)}.`
 
 export function previewLogRestore({ takenAt, images, liveRegistry }: LogRestorePreviewInput): readonly Note[] {
-  const registry = summarizeRegistryInLogs(images)
+  const backupRegistry = summarizeRegistryInLogs(images)
   return omitFalse<Note>(
-    ...(registry ? describeRegistry(takenAt, registry, liveRegistry) : []),
-    ...[...images].flatMap(([log, { settled }]) =>
-      settled.length > 0 ? [`${log}: the last write was under way when the backup was taken. It is kept.`] : [],
+    ...(backupRegistry ? describeRegistry(takenAt, backupRegistry, liveRegistry) : []),
+    ...[...images].flatMap(([logName, { settled }]) =>
+      settled.length > 0 ? [`${logName}: the last write was under way when the backup was taken. It is kept.`] : [],
     ),
     !images.has('overlay_replicated_log') &&
       lossNote('The backup has no overlay log. It starts empty, and the overlay network assigns its subnets again.'),
@@ -73,33 +73,33 @@ function describeRegistry(takenAt: string, backup: RegistrySummary, liveRegistry
 }
 
 function describeAgentChanges({ agents, gone }: RegistrySummary, liveRegistry: RegistrySummary): readonly string[] {
-  const idsOf = (list: readonly { readonly id: string }[]) => new Set(list.map(({ id }) => id))
-  const backedUp = idsOf(agents)
+  const idsOf = (agentList: readonly { readonly id: string }[]) => new Set(agentList.map(({ id }) => id))
+  const backupIds = idsOf(agents)
   const liveIds = idsOf(liveRegistry.agents)
-  const missingIds = [...liveIds].filter(id => !backedUp.has(id))
-  const returningAgents = agents.filter(({ id }) => !liveIds.has(id))
-  const noLongerGone = [...idsOf(liveRegistry.gone)].filter(id => !idsOf(gone).has(id))
-  const listSetAside = (list: typeof agents, otherList: typeof agents) => {
-    const activeIds = idsOf(otherList.filter(({ deactivated }) => !deactivated))
-    return list.flatMap(({ id, hostname, deactivated }) => (deactivated && activeIds.has(id) ? [hostname] : []))
+  const idsNotInBackup = [...liveIds].filter(id => !backupIds.has(id))
+  const backupOnlyAgents = agents.filter(({ id }) => !liveIds.has(id))
+  const noLongerGoneIds = [...idsOf(liveRegistry.gone)].filter(id => !idsOf(gone).has(id))
+  const listDeactivatedHosts = (agentList: typeof agents, otherAgents: typeof agents) => {
+    const activeIds = idsOf(otherAgents.filter(({ deactivated }) => !deactivated))
+    return agentList.flatMap(({ id, hostname, deactivated }) => (deactivated && activeIds.has(id) ? [hostname] : []))
   }
-  const deactivated = listSetAside(agents, liveRegistry.agents)
-  const activated = listSetAside(liveRegistry.agents, agents)
+  const deactivatedHosts = listDeactivatedHosts(agents, liveRegistry.agents)
+  const activated = listDeactivatedHosts(liveRegistry.agents, agents)
   return omitFalse(
-    missingIds.length + returningAgents.length === 0
+    idsNotInBackup.length + backupOnlyAgents.length === 0
       ? `The registry has the same ${liveIds.size} agents as now.`
-      : `${missingIds.length} current agents are not in it and will register again. ${returningAgents.length} agents in it are not registered now (${formatShortList(returningAgents.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
-    missingIds.length > 0 &&
+      : `${idsNotInBackup.length} current agents are not in it and will register again. ${backupOnlyAgents.length} agents in it are not registered now (${formatShortList(backupOnlyAgents.map(({ hostname }) => hostname)) || 'none'}): Mesos will wait for them, then mark them unreachable.`,
+    idsNotInBackup.length > 0 &&
       'Agents that register again may get another overlay subnet than they use. The last check finds them; they then need a drain and a reboot.',
-    deactivated.length > 0 && describeAgentsWithoutOffers(deactivated),
+    deactivatedHosts.length > 0 && describeAgentsWithoutOffers(deactivatedHosts),
     activated.length > 0 && `Deactivated or drained since then, and given tasks again: ${formatShortList(activated)}.`,
-    noLongerGone.length > 0 &&
-      `${noLongerGone.length} agents have been marked gone since then, and can register again: ${formatShortList(noLongerGone)}.`,
+    noLongerGoneIds.length > 0 &&
+      `${noLongerGoneIds.length} agents have been marked gone since then, and can register again: ${formatShortList(noLongerGoneIds)}.`,
   )
 }
 
-function describeSettingChanges(backup: RegistrySummary, liveRegistry: RegistrySummary): readonly Note[] {
-  const { lacks, keeps } = diffRegistries(registryWithoutAgents(backup), registryWithoutAgents(liveRegistry))
+function describeSettingChanges(backupRegistry: RegistrySummary, liveRegistry: RegistrySummary): readonly Note[] {
+  const { lacks, keeps } = diffRegistries(registryWithoutAgents(backupRegistry), registryWithoutAgents(liveRegistry))
   return omitFalse<Note>(
     lacks.length > 0 && lossNote(`Lost by this restore: ${formatShortList(lacks)}.`),
     keeps.length > 0 && changeNote(`Back after it: ${formatShortList(keeps)}.`),

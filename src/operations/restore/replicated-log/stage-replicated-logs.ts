@@ -37,11 +37,11 @@ export async function stagePreparedLogs(
   stepContext: StepContext,
 ): Promise<string> {
   const request = { what: 'replicated-log', masters, room, image, epoch: undefined } as const
-  const bytes = await stageDataOnMasters(ctx, request, listFiles(logs), stepContext)
-  return `${logs.size === 0 ? 'ready' : formatBytes(bytes)} on ${masters.join(', ')}`
+  const stagedByteCount = await stageDataOnMasters(ctx, request, listFiles(logs), stepContext)
+  return `${logs.size === 0 ? 'ready' : formatBytes(stagedByteCount)} on ${masters.join(', ')}`
 }
 
 async function* listFiles(logs: PreparedLogs): AsyncGenerator<FileToStage> {
-  for (const [log, { files }] of logs)
-    for (const [name, bytes] of files) yield { path: `${log}/${name}`, bytes: bytesToStream(bytes) }
+  for (const [logName, { files }] of logs)
+    for (const [fileName, fileBytes] of files) yield { path: `${logName}/${fileName}`, bytes: bytesToStream(fileBytes) }
 }

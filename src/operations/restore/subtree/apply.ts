@@ -46,7 +46,7 @@ export interface ApplySubtreeOptions {
   readonly hasContainers: boolean
   readonly size?: MultiBatchLimits
   readonly signal?: AbortSignal
-  readonly onProgress?: (doneCount: number, total: number) => void
+  readonly onProgress?: (doneCount: number, totalCount: number) => void
 }
 
 /** Thrown if another client changed a znode after it was compared. The caller should compare again, then retry. */
@@ -64,7 +64,7 @@ export class WriteAfterLostLockError extends OperationError {
 
 const conflictErrors = [NoNodeError, BadVersionError, NodeExistsError, NotEmptyError]
 const wrapIfConflict = (path: ByteString, error: Error): Error =>
-  conflictErrors.some(Conflict => error instanceof Conflict) ? new ConcurrentZnodeChangeError(path, error) : error
+  conflictErrors.some(errorClass => error instanceof errorClass) ? new ConcurrentZnodeChangeError(path, error) : error
 
 /** The most multi requests in flight at a time: enough to keep the server busy without flooding it. */
 const maxMultisInFlight = { requests: 8, bytes: 4 * 1024 * 1024 }
@@ -80,48 +80,48 @@ const maxRequestBytes = 0xfffff
  * @throws ConcurrentZnodeChangeError, WriteAfterLostLockError, ZookeeperConnectionLostError, or the ZooKeeperError of a rejected change
  */
 export async function applySubtreeDiff(
-  pipe: BatchClient,
+  client: BatchClient,
   difference: SubtreeDiff,
   options: ApplySubtreeOptions,
 ): Promise<void> {
   const { fence, size = defaultMultiBatchLimits, signal, onProgress, onApplied } = options
   const { acls } = difference
-  const total = countChanges(difference)
+  const changeCount = countChanges(difference)
   let doneCount = 0
-  const progress = (changes: readonly AppliedChange[]) => {
+  const reportProgress = (changes: readonly AppliedChange[]) => {
     for (const change of changes) onApplied?.(change)
     doneCount += changes.length
-    onProgress?.(doneCount, total)
+    onProgress?.(doneCount, changeCount)
   }
-  const limiter = new InFlightRequestLimiter(maxMultisInFlight)
+  const multiLimiter = new InFlightRequestLimiter(maxMultisInFlight)
   for (const batch of batchZnodeChanges(listChanges(difference, options), size)) {
     signal?.throwIfAborted()
-    await limiter.waitForCapacity(batch.bytes)
-    limiter.add(
+    await multiLimiter.waitForCapacity(batch.bytes)
+    multiLimiter.add(
       batch.bytes,
-      commit(pipe, batch.changes, fence).then(() => progress(batch.changes)),
+      commit(client, batch.changes, fence).then(() => reportProgress(batch.changes)),
     )
   }
-  await limiter.drain()
-  if (acls.length > 0 && fence) await commit(pipe, [], fence)
-  const setting = new InFlightRequestLimiter(maxAclsInFlight)
+  await multiLimiter.drain()
+  if (acls.length > 0 && fence) await commit(client, [], fence)
+  const aclLimiter = new InFlightRequestLimiter(maxAclsInFlight)
   for (const { path, acl, version } of acls) {
     signal?.throwIfAborted()
-    await setting.waitForCapacity(0)
-    const set = pipe.call(opCodes.setAcl, `setAcl ${path}`, writer => {
-      writer.string(path)
-      writeAcl(writer, acl)
-      writer.int(version)
+    await aclLimiter.waitForCapacity(0)
+    const setAclRequest = client.call(opCodes.setAcl, `setAcl ${path}`, requestWriter => {
+      requestWriter.string(path)
+      writeAcl(requestWriter, acl)
+      requestWriter.int(version)
     })
-    setting.add(
+    aclLimiter.add(
       0,
-      set.then(
-        () => progress([{ kind: 'acl' }]),
+      setAclRequest.then(
+        () => reportProgress([{ kind: 'acl' }]),
         (error: Error) => Promise.reject(wrapIfConflict(path, error)),
       ),
     )
   }
-  await setting.drain()
+  await aclLimiter.drain()
 }
 
 const countChanges = ({ creates, sets, removes, acls, counters }: SubtreeDiff): number =>
@@ -131,10 +131,10 @@ function* listChanges(
   { creates, sets, counters, removes }: SubtreeDiff,
   { hasCredentials, hasContainers }: ApplySubtreeOptions,
 ): Generator<ZnodeChange> {
-  const temporary = buildAclForUnfinishedRestore(hasCredentials)
+  const temporaryAcl = buildAclForUnfinishedRestore(hasCredentials)
   for (const { znode, temporarily } of creates) {
     const kind = hasContainers ? znode.kind : 'persistent'
-    yield { kind: 'create', znode: { ...znode, kind }, acl: temporarily ? temporary : znode.acl }
+    yield { kind: 'create', znode: { ...znode, kind }, acl: temporarily ? temporaryAcl : znode.acl }
   }
   for (const { znode, version } of sets) yield { kind: 'set', path: znode.path, data: znode.data, version }
   for (const { path, size } of counters) for (let left = size; left > 0; left--) yield { kind: 'count', parent: path }
@@ -144,25 +144,25 @@ function* listChanges(
 async function commit(
   pipe: BatchClient,
   changes: readonly ZnodeChange[],
-  fence: LockFenceZnode | undefined,
+  lockFence: LockFenceZnode | undefined,
 ): Promise<void> {
   const [firstChange] = changes
-  const check: readonly ZnodeChange[] = fence ? [{ kind: 'check', ...fence }] : []
-  const operations = [...check, ...changes]
+  const fenceCheck: readonly ZnodeChange[] = lockFence ? [{ kind: 'check', ...lockFence }] : []
+  const operations = [...fenceCheck, ...changes]
   const label = `multi of ${changes.length} changes from ${firstChange ? getZnodeChangePath(firstChange) : 'a check'} on`
   const { promise, resolve, reject } = Promise.withResolvers<void>()
-  const write = (writer: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
+  const writeRequest = (writer: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
     const bytesBefore = writer.waiting
     for (const change of operations) encodeZnodeChangeAsMultiOp(writer, change)
     writeMultiRequestTerminator(writer)
-    const bytes = writer.waiting - bytesBefore
-    if (bytes > maxRequestBytes && firstChange)
+    const requestBytes = writer.waiting - bytesBefore
+    if (requestBytes > maxRequestBytes && firstChange)
       sizeError = new OperationError(
-        `${getZnodeChangePath(firstChange)} makes a request of ${bytes} bytes; servers take ${maxRequestBytes}, unless their jute.maxbuffer is raised`,
+        `${getZnodeChangePath(firstChange)} makes a request of ${requestBytes} bytes; servers take ${maxRequestBytes}, unless their jute.maxbuffer is raised`,
       )
   }
   let sizeError: Error | undefined
-  pipe.ask(opCodes.multi, write, (error, body) => {
+  pipe.ask(opCodes.multi, writeRequest, (error, replyBody) => {
     if (error === zookeeperErrorCodes.connectionLoss) {
       const cause = sizeError ? { cause: sizeError } : undefined
       return reject(
@@ -170,9 +170,9 @@ async function commit(
       )
     }
     if (error !== 0) return reject(toZookeeperError(error, label, ''))
-    const failedOp = findFirstFailedOpInMulti(body)
+    const failedOp = findFirstFailedOpInMulti(replyBody)
     if (!failedOp) return resolve()
-    reject(toMultiError(operations, failedOp, fence))
+    reject(toMultiError(operations, failedOp, lockFence))
   })
   await promise
 }
@@ -180,17 +180,17 @@ async function commit(
 function toMultiError(
   changes: readonly ZnodeChange[],
   { index, code: error }: { readonly index: number; readonly code: number },
-  fence: LockFenceZnode | undefined,
+  lockFence: LockFenceZnode | undefined,
 ): Error {
   let opCount = 0
-  const change = changes.find(candidate => {
-    opCount += countMultiOps(candidate)
+  const failedChange = changes.find(sentChange => {
+    opCount += countMultiOps(sentChange)
     return index < opCount
   })
-  if (!change) return toZookeeperError(error, 'multi', '')
-  const path = getZnodeChangePath(change)
-  const cause = toZookeeperError(error, `${change.kind} ${path}`, '')
-  if (change.kind === 'check' && path === fence?.path)
+  if (!failedChange) return toZookeeperError(error, 'multi', '')
+  const failedPath = getZnodeChangePath(failedChange)
+  const cause = toZookeeperError(error, `${failedChange.kind} ${failedPath}`, '')
+  if (failedChange.kind === 'check' && failedPath === lockFence?.path)
     return new WriteAfterLostLockError('another run has the lock, so this one stopped writing', { cause: cause })
-  return wrapIfConflict(path, cause)
+  return wrapIfConflict(failedPath, cause)
 }

@@ -56,34 +56,34 @@ export function encodeZnodeChangeAsMultiOp(writer: FrameWriter, change: ZnodeCha
       writer.string(change.path).int(change.version)
       return
     case 'count': {
-      const child = change.parent === '/' ? `/${tempChildName}` : `${change.parent}/${tempChildName}`
+      const tempChildPath = change.parent === '/' ? `/${tempChildName}` : `${change.parent}/${tempChildName}`
       writeMultiHeader(writer, opCodes.create)
-      writer.string(child).buffer(null)
+      writer.string(tempChildPath).buffer(null)
       writeAcl(writer, OPEN_ACL)
       writer.int(0)
       writeMultiHeader(writer, opCodes.delete)
-      writer.string(child).int(-1)
+      writer.string(tempChildPath).int(-1)
     }
   }
 }
 
 /** Writes a MultiHeader: type, done, err. */
-const writeMultiHeader = (writer: FrameWriter, type: number): void => void writer.int(type).boolean(false).int(-1)
+const writeMultiHeader = (writer: FrameWriter, opCode: number): void => void writer.int(opCode).boolean(false).int(-1)
 export const writeMultiRequestTerminator = (writer: FrameWriter): void => void writer.int(-1).boolean(true).int(-1)
 
 function estimateBytes(change: ZnodeChange): number {
-  const head = 40
-  const acl = (entries: readonly Acl[]) =>
-    entries.reduce((sum, { scheme, id }) => sum + 12 + scheme.length + id.length, 0)
+  const headerBytes = 40
+  const estimateAclBytes = (aclEntries: readonly Acl[]) =>
+    aclEntries.reduce((sum, { scheme, id }) => sum + 12 + scheme.length + id.length, 0)
   switch (change.kind) {
     case 'create':
-      return head + change.znode.path.length + (change.znode.data?.length ?? 0) + acl(change.acl)
+      return headerBytes + change.znode.path.length + (change.znode.data?.length ?? 0) + estimateAclBytes(change.acl)
     case 'set':
-      return head + change.path.length + (change.data?.length ?? 0)
+      return headerBytes + change.path.length + (change.data?.length ?? 0)
     case 'count':
-      return 2 * (head + change.parent.length + tempChildName.length) + acl(OPEN_ACL)
+      return 2 * (headerBytes + change.parent.length + tempChildName.length) + estimateAclBytes(OPEN_ACL)
     default:
-      return head + change.path.length
+      return headerBytes + change.path.length
   }
 }
 
@@ -110,18 +110,18 @@ export function* batchZnodeChanges(
 ): Generator<ZnodeChangeBatch> {
   let batch: ZnodeChange[] = []
   let opCount = 0
-  let size = 0
+  let batchBytes = 0
   for (const change of changes) {
     const changeBytes = estimateBytes(change)
-    if (batch.length > 0 && (opCount + countMultiOps(change) > parts || size + changeBytes > bytes)) {
-      yield { changes: batch, bytes: size }
+    if (batch.length > 0 && (opCount + countMultiOps(change) > parts || batchBytes + changeBytes > bytes)) {
+      yield { changes: batch, bytes: batchBytes }
       batch = []
       opCount = 0
-      size = 0
+      batchBytes = 0
     }
     batch.push(change)
     opCount += countMultiOps(change)
-    size += changeBytes
+    batchBytes += changeBytes
   }
-  if (batch.length > 0) yield { changes: batch, bytes: size }
+  if (batch.length > 0) yield { changes: batch, bytes: batchBytes }
 }

@@ -28,10 +28,10 @@ export class SubtreePlanComparer {
   }
 
   /** Takes every znode of the backup, since an application's rules may need those beside the subtree. */
-  readonly seeBackedUpZnode = (key: string, readZnode: () => BackedUpZnode): void => {
-    const path = this.#toTargetPath(znodeKeyToPath(key))
-    if (path === undefined) return
-    this.#backup.add(path, () => {
+  readonly seeBackedUpZnode = (znodeKey: string, readZnode: () => BackedUpZnode): void => {
+    const targetPath = this.#toTargetPath(znodeKeyToPath(znodeKey))
+    if (targetPath === undefined) return
+    this.#backup.add(targetPath, () => {
       const { data, lifetime } = readZnode()
       return { text: data?.toString() ?? '', isEphemeral: lifetime === 'ephemeral', mtimeMs: 0 }
     })
@@ -39,17 +39,17 @@ export class SubtreePlanComparer {
 
   /** @throws DcosctlError REFUSED */
   async compare(
-    pipe: BatchClient,
+    client: BatchClient,
     subtree: DesiredSubtree,
-    rule: SubtreeRestoreModeAndCutoff,
-    options: ApplicationOptions,
+    modeAndCutoff: SubtreeRestoreModeAndCutoff,
+    appOptions: ApplicationOptions,
     acceptedRisks: readonly AcceptedRisk[],
     dcos?: { readonly builtIns: ReadonlyMap<string, KnownInstallation>; readonly masterAddresses: readonly string[] },
   ): Promise<SubtreeComparison & { readonly applications: ApplicationsAssessment }> {
     const liveZnodes = this.#createCollector()
-    const unedited = await compareSubtree(pipe, subtree, rule, znode => addWalkedZnode(liveZnodes, znode))
+    const unedited = await compareSubtree(client, subtree, modeAndCutoff, znode => addWalkedZnode(liveZnodes, znode))
     addUnreadableZnodes(liveZnodes, unedited.unreadable)
-    await readEnclosingInstallations(pipe, this.#targetPath, liveZnodes)
+    await readEnclosingInstallations(client, this.#targetPath, liveZnodes)
     const { creates, acls, counters } = unedited.difference
     const changedPaths = [...creates, ...acls, ...counters].map(entry => znodeKeyToPath(getDiffEntryPath(entry)))
     const assessment = assessApplications(
@@ -58,11 +58,11 @@ export class SubtreePlanComparer {
         liveTrees: [liveZnodes],
         installationById: dcos?.builtIns ?? new Map(),
         root: this.#targetPath,
-        mode: rule.mode,
+        mode: modeAndCutoff.mode,
         isCopy: this.#path !== this.#targetPath,
-        changedPaths: rule.mode === 'merge' ? changedPaths : undefined,
+        changedPaths: modeAndCutoff.mode === 'merge' ? changedPaths : undefined,
       },
-      options,
+      appOptions,
       acceptedRisks,
     )
     const edits = dcos
@@ -70,7 +70,7 @@ export class SubtreePlanComparer {
       : assessment.edits
     const applications = { ...assessment, edits }
     if (!edits) return { ...unedited, applications }
-    const { difference } = await compareSubtree(pipe, editDesiredSubtree(subtree, edits), rule)
+    const { difference } = await compareSubtree(client, editDesiredSubtree(subtree, edits), modeAndCutoff)
     // The notes name what the first look saw, so a mirror may delete nothing newer.
     return { ...unedited, difference: { ...difference, liveTree: unedited.difference.liveTree }, applications }
   }
@@ -81,9 +81,9 @@ export class SubtreePlanComparer {
   }
 
   /** In a copy, only the subtree itself counts. */
-  #toTargetPath(path: string): string | undefined {
-    if (this.#path === this.#targetPath) return path
-    if (!isAtOrBelow(path, this.#path)) return undefined
-    return rebasePath(path, this.#path, this.#targetPath)
+  #toTargetPath(backupPath: string): string | undefined {
+    if (this.#path === this.#targetPath) return backupPath
+    if (!isAtOrBelow(backupPath, this.#path)) return undefined
+    return rebasePath(backupPath, this.#path, this.#targetPath)
   }
 }

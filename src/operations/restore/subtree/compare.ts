@@ -99,9 +99,9 @@ export class SubtreeComparer {
   #diffCount = 0
   #liveCount = 0
 
-  constructor(wanted: DesiredSubtree, rule: SubtreeRestoreModeAndCutoff) {
+  constructor(wanted: DesiredSubtree, modeAndCutoff: SubtreeRestoreModeAndCutoff) {
     this.#subtree = wanted
-    this.#rule = rule
+    this.#rule = modeAndCutoff
   }
 
   /** True if the walk over the live tree should read this znode, because it can be restored. */
@@ -113,8 +113,8 @@ export class SubtreeComparer {
   see({ path, data, acl, stat }: WalkedZnode): void {
     if (!this.wants(path)) return
     this.#liveCount++
-    const owner = readEphemeralOwner(stat)
-    if (owner !== 0n) this.#ephemerals.set(path, owner)
+    const ephemeralOwner = readEphemeralOwner(stat)
+    if (ephemeralOwner !== 0n) this.#ephemerals.set(path, ephemeralOwner)
     const wanted = this.#subtree.znodes.get(path)
     const priorState = { version: readDataVersion(stat), bytesBefore: data?.length ?? 0 }
     if (isTokenOfOtherLock(path, data)) this.#otherLocks.add(getParentZnodePath(path))
@@ -122,29 +122,29 @@ export class SubtreeComparer {
       // A quota is the server's setting, so only a mirror that names it deletes it.
       if (this.#subtree.root === '/' && belongsToQuota(path, this.#subtree.chroot)) return
       if (!this.#subtree.ephemerals.has(path))
-        this.#extraZnodes.push({ path, ...priorState, czxid: readCzxid(stat), isEphemeral: owner !== 0n })
+        this.#extraZnodes.push({ path, ...priorState, czxid: readCzxid(stat), isEphemeral: ephemeralOwner !== 0n })
       return
     }
     this.#createdCounts.set(path, readCreatedChildCount(stat))
-    if (owner !== 0n) {
+    if (ephemeralOwner !== 0n) {
       this.#inTheWay.push(path)
       return
     }
     const isSet = isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, wanted.data)
-    const isAcl = isSameAcl(acl, wanted.acl)
-    if (isAclOfUnfinishedRestore(acl) && !isAcl)
+    const hasSameAcl = isSameAcl(acl, wanted.acl)
+    if (isAclOfUnfinishedRestore(acl) && !hasSameAcl)
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    else if (!isAcl && hasMaskedAclPasswordDigest(acl)) this.#hiddenPaths.push(path)
-    else if (!isAcl && this.#rule.mode !== 'merge')
+    else if (!hasSameAcl && hasMaskedAclPasswordDigest(acl)) this.#hiddenPaths.push(path)
+    else if (!hasSameAcl && this.#rule.mode !== 'merge')
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
     if (!isSet && (this.#rule.mode !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...priorState })
-    if (this.#rule.mode === 'merge' && ((!isSet && !wanted.isEdited) || !(isAcl || isAclOfUnfinishedRestore(acl))))
+    if (this.#rule.mode === 'merge' && ((!isSet && !wanted.isEdited) || !(hasSameAcl || isAclOfUnfinishedRestore(acl))))
       this.#diffCount++
   }
 
-  /** Returns the diff. `unreadable` lists the paths that the walk could not read. */
-  result(unreadable: readonly ByteString[], ancestors: readonly AncestorZnodeState[]): SubtreeDiff {
-    const hiddenPaths = new Set(unreadable)
+  /** Returns the diff. `unreadablePaths` lists the paths that the walk could not read. */
+  result(unreadablePaths: readonly ByteString[], ancestors: readonly AncestorZnodeState[]): SubtreeDiff {
+    const hiddenPaths = new Set(unreadablePaths)
     const blockedPaths = new Set([...hiddenPaths, ...this.#inTheWay])
     const missingZnodes = [...this.#subtree.znodes.values()]
       .filter(({ path }) => !this.#createdCounts.has(path) && !isUnder(blockedPaths, path, this.#subtree.root))
@@ -152,23 +152,23 @@ export class SubtreeComparer {
     const newZnodes = [...ancestors.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missingZnodes]
     const made = new Map<ByteString, number>()
     for (const { path } of newZnodes) made.set(getParentZnodePath(path), (made.get(getParentZnodePath(path)) ?? 0) + 1)
-    const gaps: CounterGap[] = []
+    const counterGaps: CounterGap[] = []
     for (const { path, createdCount } of this.#subtree.znodes.values()) {
       if (isUnder(blockedPaths, path, this.#subtree.root)) continue
       const size = createdCount - (this.#createdCounts.get(path) ?? 0) - (made.get(path) ?? 0)
-      if (Number.isSafeInteger(size) && size > 0) gaps.push({ path, size })
+      if (Number.isSafeInteger(size) && size > 0) counterGaps.push({ path, size })
     }
-    const { counters, skippedCounters } = planCounters(gaps, this.#subtree, this.#rule.skipCountersAbove)
+    const { counters, skippedCounters } = planCounters(counterGaps, this.#subtree, this.#rule.skipCountersAbove)
     const counterPaths = new Set(counters.map(({ path }) => path))
     const creates = newZnodes.map(znode => ({
       znode,
       temporarily: (made.has(znode.path) || counterPaths.has(znode.path)) && !canAnyoneChangeChildren(znode.acl),
     }))
-    const later = creates.filter(({ temporarily }) => temporarily)
+    const deferred = creates.filter(({ temporarily }) => temporarily)
     const waiting = ancestors.flatMap(({ znode: { path, acl }, is }) =>
       typeof is === 'object' ? [{ path, acl, version: is.waiting }] : [],
     )
-    const acls = [...this.#acls, ...waiting, ...later.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
+    const acls = [...this.#acls, ...waiting, ...deferred.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
     acls.sort((a, b) => (a.path < b.path ? 1 : -1))
     return {
       creates,
@@ -188,13 +188,13 @@ export class SubtreeComparer {
     const extraZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLocks))
     if (this.#rule.mode !== 'mirror')
       return { removes: [], stays: { diffCount, extraCount: extraZnodes.length, later: [], ephemeral: 0 } }
-    const isLater = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
+    const isNewerThanPlan = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
     const keptPaths = new Set<ByteString>()
     const keepWithParents = (kept: ByteString) => {
       for (let path = kept; path !== '/' && !keptPaths.has(path); path = getParentZnodePath(path)) keptPaths.add(path)
     }
-    for (const znode of extraZnodes) if (znode.isEphemeral || isLater(znode)) keepWithParents(znode.path)
-    for (const lock of this.#otherLocks) keepWithParents(lock)
+    for (const znode of extraZnodes) if (znode.isEphemeral || isNewerThanPlan(znode)) keepWithParents(znode.path)
+    for (const lockPath of this.#otherLocks) keepWithParents(lockPath)
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
     for (const ephemeral of this.#subtree.ephemerals) if (this.#ephemerals.has(ephemeral)) keepWithParents(ephemeral)
     const removals = extraZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()
@@ -203,17 +203,17 @@ export class SubtreeComparer {
       stays: {
         diffCount,
         extraCount: extraZnodes.length - removals.length,
-        later: extraZnodes.filter(isLater).map(({ path }) => path),
+        later: extraZnodes.filter(isNewerThanPlan).map(({ path }) => path),
         ephemeral: extraZnodes.filter(({ isEphemeral }) => isEphemeral).length,
       },
     }
   }
 }
 
-function isUnder(roots: ReadonlySet<ByteString>, path: ByteString, upTo: ByteString): boolean {
+function isUnder(roots: ReadonlySet<ByteString>, path: ByteString, topPath: ByteString): boolean {
   if (roots.size === 0) return false
   for (let ancestor = path; ; ancestor = getParentZnodePath(ancestor)) {
     if (roots.has(ancestor)) return true
-    if (ancestor === upTo || ancestor === '/') return false
+    if (ancestor === topPath || ancestor === '/') return false
   }
 }

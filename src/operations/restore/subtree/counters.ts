@@ -28,10 +28,10 @@ export function planCounters(
   maxSteps = Infinity,
 ): PlannedCounters {
   const hasContainers = gaps.some(({ path }) => znodes.get(path)?.kind === 'container')
-  const parents = new Set(hasContainers ? znodes.keys().map(getParentZnodePath) : [])
+  const parentPaths = new Set(hasContainers ? znodes.keys().map(getParentZnodePath) : [])
   const increments = gaps.flatMap(({ path, size }) => {
     const znode = znodes.get(path)
-    if (znode?.kind !== 'container' || parents.has(path)) return [{ path, size }]
+    if (znode?.kind !== 'container' || parentPaths.has(path)) return [{ path, size }]
     // Within a minute of its first step, the server deletes an empty container and its counter (ContainerManager.java).
     return size === znode.createdCount ? [{ path, size: 1 }] : []
   })
@@ -53,17 +53,17 @@ const formatGaps = (gaps: readonly CounterGap[]): string =>
 
 /** Returns the notes of the plan. */
 export function describeCounters({ counters, skippedCounters }: PlannedCounters): readonly string[] {
-  const steps = counters.reduce((sum, { size }) => sum + size, 0)
+  const stepCount = counters.reduce((sum, { size }) => sum + size, 0)
   const notes: string[] = []
-  if (steps > 0)
+  if (stepCount > 0)
     notes.push(
-      `Sequence numbers continue as in the backup. To get there, ${steps} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
+      `Sequence numbers continue as in the backup. To get there, ${stepCount} temporary znodes are created and deleted below ${formatCount(counters.length, 'parent')}.`,
     )
-  if (steps > quickSteps) {
+  if (stepCount > quickSteps) {
     const logBytes = counters.reduce((sum, { path, size }) => sum + size * (logBytesPerStep + 2 * path.length), 0)
     const maxIncrement = counters.reduce((max, { size }) => Math.max(max, size), 0)
     notes.push(
-      `THAT TAKES ${formatRoughDuration(steps / stepsPerSecond.fast)} TO ${formatRoughDuration(steps / stepsPerSecond.slow)}, and writes about ${formatBytes(logBytes)} of log on each server. Keep the clients stopped until it ends. Steps: ${formatGaps(counters)}.`,
+      `THAT TAKES ${formatRoughDuration(stepCount / stepsPerSecond.fast)} TO ${formatRoughDuration(stepCount / stepsPerSecond.slow)}, and writes about ${formatBytes(logBytes)} of log on each server. Keep the clients stopped until it ends. Steps: ${formatGaps(counters)}.`,
       `If their clients don't mind numbers that start again, leave out the high counters:  --skip-counters-above ${maxIncrement > quickSteps ? quickSteps : 0}`,
     )
   }
@@ -79,19 +79,19 @@ const progressIntervalMs = { least: 3_000, most: 60_000 }
 /** Returns a function that logs the progress and the time left: often at first, later once a minute. */
 export function createProgressReporter(
   log: (text: string) => void,
-  now: () => number = () => performance.now(),
+  getNowMs: () => number = () => performance.now(),
 ): (doneCount: number, total: number) => void {
-  let start: { readonly atMs: number; readonly done: number; readonly total: number } | undefined
-  let loggedAtMs = now()
+  let baseline: { readonly atMs: number; readonly done: number; readonly total: number } | undefined
+  let loggedAtMs = getNowMs()
   return (done, total) => {
-    const atMs = now()
+    const atMs = getNowMs()
     // After a conflict the changes are counted again.
-    if (start?.total !== total || done < start.done) start = { atMs, done, total }
-    const elapsedMs = atMs - start.atMs
+    if (baseline?.total !== total || done < baseline.done) baseline = { atMs, done, total }
+    const elapsedMs = atMs - baseline.atMs
     const intervalMs = Math.min(progressIntervalMs.most, Math.max(progressIntervalMs.least, elapsedMs / 10))
-    if (atMs - loggedAtMs < intervalMs || done === start.done) return
+    if (atMs - loggedAtMs < intervalMs || done === baseline.done) return
     loggedAtMs = atMs
-    const secondsLeft = ((total - done) * elapsedMs) / (done - start.done) / 1000
+    const secondsLeft = ((total - done) * elapsedMs) / (done - baseline.done) / 1000
     log(`${done} of ${total} changes done, about ${formatRoughDuration(secondsLeft)} left`)
   }
 }

@@ -64,11 +64,11 @@ export class DesiredSubtreeBuilder {
   #ttls = 0
   #members = 0
 
-  constructor(from: ByteString, to: ByteString, chroot = '', backupChroot = chroot) {
+  constructor(sourceRoot: ByteString, targetRoot: ByteString, chroot = '', backupChroot = chroot) {
     this.#backupChroot = backupChroot
     this.#chroot = chroot
-    this.#from = from
-    this.#to = to
+    this.#from = sourceRoot
+    this.#to = targetRoot
   }
 
   /** True if the path is in the subtree or an ancestor of it. Other paths need not be read. */
@@ -125,9 +125,9 @@ const emptyZnode = (path: ByteString): DesiredZnode => ({
   createdCount: 0,
 })
 
-export function rebasePath(path: ByteString, from: ByteString, to: ByteString): ByteString {
-  const suffix = from === '/' ? (path === '/' ? '' : path) : path.slice(from.length)
-  return to === '/' ? suffix || '/' : `${to}${suffix}`
+export function rebasePath(path: ByteString, oldRoot: ByteString, newRoot: ByteString): ByteString {
+  const suffix = oldRoot === '/' ? (path === '/' ? '' : path) : path.slice(oldRoot.length)
+  return newRoot === '/' ? suffix || '/' : `${newRoot}${suffix}`
 }
 
 export function editDesiredSubtree(subtree: DesiredSubtree, edits: ZnodeEdits | undefined): DesiredSubtree {

@@ -41,7 +41,7 @@ import { toRestoreModeAndCutoff } from './restore-subtree.ts'
  */
 export async function planSubtreeRestore(
   ctx: ClusterContext,
-  backup: Manifest,
+  manifest: Manifest,
   options: RestoreOptions,
 ): Promise<DcosPlan> {
   const { scope, into, how, accepted } = options
@@ -49,20 +49,20 @@ export async function planSubtreeRestore(
   rejectInapplicableRestoreOptions(options, ['node'])
   const path = validateZnodePath('--only path:', scope.path)
   const to = into === undefined ? path : validateZnodePath('--into ', into)
-  const backupChroot = getBackupChroot(backup)
+  const backupChroot = getBackupChroot(manifest)
   const chroot = getChroot(ctx.file)
   refuseProtectedPaths(path, to, backupChroot, chroot)
-  const { source, object } = await findZookeeperObject(ctx, backup, options)
-  const skipOptions = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
-  const baseAction = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...skipOptions } as const
+  const { source, object } = await findZookeeperObject(ctx, manifest, options)
+  const counterOptions = options.skipCountersAbove === undefined ? {} : { skipCountersAbove: options.skipCountersAbove }
+  const baseAction = { source, at: null, path, into: to, how, removesUpTo: '0x0', ...counterOptions } as const
   const zxid = await resolveTargetZxid(ctx, source, object, options)
-  const appOptions = await loadApplicationOptions(ctx, backup.started, options.forApplications)
+  const appOptions = await loadApplicationOptions(ctx, manifest.started, options.forApplications)
   const comparer = new SubtreePlanComparer(baseAction)
   const { wanted, of } = await readBackedUpSubtree(ctx, { ...baseAction, at: zxid }, comparer.seeBackedUpZnode).catch(
     (error: unknown) => {
       if (!(error instanceof StateNotInBackupError)) throw error
       throw refusedError(
-        `${backup.backup} doesn't have this state: ${errorMessage(error)}.`,
+        `${manifest.backup} doesn't have this state: ${errorMessage(error)}.`,
         suggest`look at another one:  dcosctl backup list`,
       )
     },
@@ -70,18 +70,18 @@ export async function planSubtreeRestore(
   if (wanted.znodes.size === 0) {
     const meant = findPathWithoutChroot(path, backupChroot)
     throw refusedError(
-      `${backup.backup} has nothing to restore at ${path}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
+      `${manifest.backup} has nothing to restore at ${path}, in ${of}${wanted.ephemerals.size > 0 ? `: only ${wanted.ephemerals.size} ephemeral znodes, whose sessions are gone` : ''}.`,
       ...(meant ? [suggest`paths are below the chroot, so leave out ${backupChroot}:  --only path:${meant}`] : []),
-      suggest`see what it holds:  dcosctl backup show ${backup.backup}`,
+      suggest`see what it holds:  dcosctl backup show ${manifest.backup}`,
     )
   }
   // Compare every znode across the ZooKeeper members, because counts would miss a lost data change. Later connections
   // then avoid a member that disagrees.
-  const [version, comparison] = await Promise.all([
+  const [version, memberComparison] = await Promise.all([
     findOldestZookeeperVersion(ctx),
     compareMembersAsFarAsPossible(ctx, listMasterNames(ctx)),
   ])
-  const dcos = isEnsemble(ctx)
+  const dcosFacts = isEnsemble(ctx)
     ? undefined
     : {
         builtIns: dcosInstallations,
@@ -91,25 +91,25 @@ export async function planSubtreeRestore(
   const noCutoffRule = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
   const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
   const [{ difference, upTo, applications }, quotas] = await Promise.all([
-    withBatchClient(ctx, pipe =>
-      comparer.compare(pipe, wanted, noCutoffRule, appOptions, options.acceptedRisks ?? [], dcos),
+    withBatchClient(ctx, client =>
+      comparer.compare(client, wanted, noCutoffRule, appOptions, options.acceptedRisks ?? [], dcosFacts),
     ),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
   ])
   const { edits } = applications
   const subtree: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
-  const limits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
-  const preview = previewSubtreeRestore({
+  const bufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
+  const previewNotes = previewSubtreeRestore({
     subtree,
     wanted,
     stateLabel: of,
     difference,
     hasCredentials,
     version,
-    maxBufferBytes: limits.length > 0 ? Math.min(...limits) : defaultMaxBufferBytes,
+    maxBufferBytes: bufferLimits.length > 0 ? Math.min(...bufferLimits) : defaultMaxBufferBytes,
     warnings: [
       ...describeExceededQuotas(quotas, difference, chroot),
-      ...(dcos?.warnings ?? []),
+      ...(dcosFacts?.warnings ?? []),
       ...(findPathWithoutChroot(to, chroot) ? [`Paths are below the chroot, so this writes to ${chroot}${to}.`] : []),
     ],
   })
@@ -117,7 +117,7 @@ export async function planSubtreeRestore(
   const plan = buildRestoreSubtreePlan(
     { cluster: { name: cluster.name, id: cluster.id }, masters: listMasterNames(ctx) },
     subtree,
-    hasDivergedMembers(comparison) ? [formatDisagreementNote(comparison), ...preview] : preview,
+    hasDivergedMembers(memberComparison) ? [formatDisagreementNote(memberComparison), ...previewNotes] : previewNotes,
     [...accepted, ...applications.accepted],
     getGateTimeouts(ctx.file).cluster,
     applications.stoppedApps,
@@ -134,20 +134,20 @@ const formatDisagreementNote = (comparison: MemberComparison): string =>
  */
 function validateZnodePath(flag: string, path: string): string {
   const trimmed = path.length > 1 ? path.replace(/\/$/, '') : path
-  const names = trimmed.split('/').slice(1)
-  const isWrong =
-    !trimmed.startsWith('/') || (trimmed !== '/' && names.some(name => name === '' || name === '.' || name === '..'))
-  if (!isWrong) return trimmed
+  const segments = trimmed.split('/').slice(1)
+  const isInvalid =
+    !trimmed.startsWith('/') || (trimmed !== '/' && segments.some(name => name === '' || name === '.' || name === '..'))
+  if (!isInvalid) return trimmed
   throw usageError(`${flag}${path} is not the path of a znode.`, suggest`for example:  --only path:/marathon/state`)
 }
 
-function refuseProtectedPaths(path: string, targetPath: string, ...chroots: readonly string[]): void {
-  for (const [index, candidate] of [path, targetPath].entries()) {
-    const key = pathToByteString(candidate)
-    refuseMesosLogMembers(candidate)
-    if (candidate !== '/' && !isRestorablePath(key, chroots[index]))
+function refuseProtectedPaths(sourcePath: string, targetPath: string, ...chroots: readonly string[]): void {
+  for (const [index, checkedPath] of [sourcePath, targetPath].entries()) {
+    const znodeKey = pathToByteString(checkedPath)
+    refuseMesosLogMembers(checkedPath)
+    if (checkedPath !== '/' && !isRestorablePath(znodeKey, chroots[index]))
       throw refusedError(
-        `${candidate} is ${candidate.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,
+        `${checkedPath} is ${checkedPath.startsWith('/dcosctl') ? "dcosctl's own" : "the ZooKeeper server's own"}, and is never restored.`,
       )
   }
 }
@@ -159,7 +159,7 @@ async function findZookeeperObject(
 ): Promise<DigestPinnedBackupObject<'zookeeper-files' | 'zookeeper-znodes'>> {
   const { where } = await ctx.store()
   const kinds = ['zookeeper-files', 'zookeeper-znodes'] as const
-  const kind = kinds.find(candidate => backup.objects.some(({ content }) => content.kind === candidate))
+  const kind = kinds.find(objectKind => backup.objects.some(({ content }) => content.kind === objectKind))
   if (kind !== undefined) return pinFirstBackupObjectOfKind(where, backup, kind, options)
   throw refusedError(`${backup.backup} contains no ZooKeeper data.`, suggest`look at another one:  dcosctl backup list`)
 }

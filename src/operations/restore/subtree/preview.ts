@@ -44,17 +44,17 @@ const formatPaths = (paths: readonly ByteString[]): string =>
 
 function describeChanges({ subtree, wanted, stateLabel, difference }: SubtreePreviewInput): readonly Note[] {
   const { creates, sets, acls, removes, liveTree } = difference
-  const line = (label: string, changes: readonly SubtreeDiffEntry[], mark = changeNote) =>
-    changes.length > 0 && mark(`${label} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
+  const buildNote = (label: string, changes: readonly SubtreeDiffEntry[], toNote = changeNote) =>
+    changes.length > 0 && toNote(`${label} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
   const createdPaths = new Set(creates.map(getDiffEntryPath))
   const changedAcls = acls.filter(({ path }) => !createdPaths.has(path))
   return omitFalse<Note>(
     `${subtree.path} in the backup: ${formatCount(wanted.znodes.size, 'znode')}, ${stateLabel}. ${subtree.into} now: ${formatCount(liveTree.znodes, 'znode')}.`,
     isSubtreeDiffEmpty(difference) && changeNote('Nothing to do: it already matches the backup.'),
-    line('Will create', creates),
-    line('Will update the data of', sets),
-    line('Will update the ACL of', changedAcls),
-    line('Will DELETE', removes, lossNote),
+    buildNote('Will create', creates),
+    buildNote('Will update the data of', sets),
+    buildNote('Will update the ACL of', changedAcls),
+    buildNote('Will DELETE', removes, lossNote),
     ...describeCounters(difference),
   )
 }
@@ -97,18 +97,18 @@ function clientWarnings({ difference, warnings }: SubtreePreviewInput): readonly
 
 function describeLosses(input: SubtreePreviewInput): readonly Note[] {
   const { wanted, difference, hasCredentials, version, maxBufferBytes } = input
-  const temporary = difference.creates.filter(({ temporarily }) => temporarily).length
-  const containers = difference.creates.filter(({ znode }) => znode.kind === 'container').length
+  const temporaryAclCount = difference.creates.filter(({ temporarily }) => temporarily).length
+  const containerCount = difference.creates.filter(({ znode }) => znode.kind === 'container').length
   const large = difference.creates
     .filter(({ znode }) => (znode.data?.length ?? 0) > maxBufferBytes - requestOverheadBytes)
     .map(({ znode }) => znode.path)
   return omitFalse<Note>(
-    temporary > 0 &&
+    temporaryAclCount > 0 &&
       !hasCredentials &&
-      `${formatCount(temporary, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth or sasl.`,
-    containers > 0 &&
+      `${formatCount(temporaryAclCount, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth or sasl.`,
+    containerCount > 0 &&
       !supportsContainerZnodes(version) &&
-      `${formatCount(containers, 'container')} will become persistent znodes: ZooKeeper ${version ?? 'of an unknown version'} has no containers.`,
+      `${formatCount(containerCount, 'container')} will become persistent znodes: ZooKeeper ${version ?? 'of an unknown version'} has no containers.`,
     wanted.ttls > 0 && `${formatCount(wanted.ttls, 'TTL znode')} will become persistent znodes.`,
     large.length > 0 && lossNote(`Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`),
     'Restored znodes get new versions, zxids and times.',
@@ -116,10 +116,10 @@ function describeLosses(input: SubtreePreviewInput): readonly Note[] {
 }
 
 /** Returns the quotas that this client may read. It must have no chroot. */
-export async function readQuotas(pipe: BatchClient): Promise<readonly Quota[]> {
-  const texts = new Map<ByteString, string>()
-  await walkZnodes(pipe, quotasPath, { onZnode: ({ path, data }) => void texts.set(path, String(data ?? '')) })
-  return parseQuotas(texts)
+export async function readQuotas(client: BatchClient): Promise<readonly Quota[]> {
+  const textByPath = new Map<ByteString, string>()
+  await walkZnodes(client, quotasPath, { onZnode: ({ path, data }) => void textByPath.set(path, String(data ?? '')) })
+  return parseQuotas(textByPath)
 }
 
 /**
@@ -127,15 +127,15 @@ export async function readQuotas(pipe: BatchClient): Promise<readonly Quota[]> {
  * request, so a multi can pass the limit (ZooKeeperServer.checkQuota). Clients are then refused.
  */
 export function describeExceededQuotas(quotas: readonly Quota[], difference: SubtreeDiff, chroot: string): string[] {
-  const prefix = pathToByteString(chroot)
+  const chrootPrefix = pathToByteString(chroot)
   return quotas.flatMap(({ path, hardLimit, usage }) => {
-    const growth = measureGrowth(difference, changedPath => isAtOrBelow(prefix + changedPath, path))
+    const growth = measureGrowth(difference, changedPath => isAtOrBelow(chrootPrefix + changedPath, path))
     const shownPath = znodeKeyToPath(path)
-    return units.flatMap(([unit, flag]) => {
+    return units.flatMap(([unit, setquotaFlag]) => {
       const limit = hardLimit[unit]
       const newUsage = usage[unit] + growth[unit]
       if (limit === undefined || growth[unit] <= 0 || newUsage <= limit) return []
-      return `${shownPath} will have ${newUsage} ${unit}, and its hard quota allows ${limit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${flag} LIMIT ${shellQuoteIfNeeded(shownPath)}`
+      return `${shownPath} will have ${newUsage} ${unit}, and its hard quota allows ${limit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${setquotaFlag} LIMIT ${shellQuoteIfNeeded(shownPath)}`
     })
   })
 }
@@ -147,13 +147,13 @@ const units = [
 
 function measureGrowth({ creates, sets, removes }: SubtreeDiff, counts: (path: ByteString) => boolean): Quota['usage'] {
   const growth = { znodes: 0, bytes: 0 }
-  const add = (path: ByteString, znodes: number, bytes: number) => {
+  const addGrowth = (path: ByteString, znodeDelta: number, byteDelta: number) => {
     if (!counts(path)) return
-    growth.znodes += znodes
-    growth.bytes += bytes
+    growth.znodes += znodeDelta
+    growth.bytes += byteDelta
   }
-  for (const { znode } of creates) add(znode.path, 1, znode.data?.length ?? 0)
-  for (const { znode, bytesBefore } of sets) add(znode.path, 0, (znode.data?.length ?? 0) - bytesBefore)
-  for (const { path, bytesBefore } of removes) add(path, -1, -bytesBefore)
+  for (const { znode } of creates) addGrowth(znode.path, 1, znode.data?.length ?? 0)
+  for (const { znode, bytesBefore } of sets) addGrowth(znode.path, 0, (znode.data?.length ?? 0) - bytesBefore)
+  for (const { path, bytesBefore } of removes) addGrowth(path, -1, -bytesBefore)
   return growth
 }

@@ -38,7 +38,7 @@ type ZnodeObserver = (path: ByteString, readZnode: () => BackedUpZnode) => void
 export async function readBackedUpSubtree(
   ctx: ClusterContext,
   { source, at, path, into, edits }: SubtreeRestore,
-  observe?: ZnodeObserver,
+  observeZnode?: ZnodeObserver,
 ): Promise<SubtreeRead> {
   const opened = await openBackupObjectPinnedByDigest(ctx, source)
   const builder = new DesiredSubtreeBuilder(
@@ -47,9 +47,9 @@ export async function readBackedUpSubtree(
     getChroot(ctx.file),
     getBackupChroot(opened.manifest),
   )
-  const visit: ZnodeObserver = (key, readZnode) => {
-    observe?.(key, readZnode)
-    if (builder.wants(key)) builder.add(readZnode())
+  const visit: ZnodeObserver = (znodePath, readZnode) => {
+    observeZnode?.(znodePath, readZnode)
+    if (builder.wants(znodePath)) builder.add(readZnode())
   }
   const { content } = opened.object
   const of =
@@ -74,17 +74,17 @@ const maxCachedBytes = 64 * 1024 * 1024
 
 export async function openBackedUpZookeeperFiles({ object, plain }: OpenedBackupObject): Promise<ZookeeperDataFiles> {
   if (object.plainBytes > maxCachedBytes) return openZookeeperArchive(plain)
-  const buffer = await readStreamToBuffer(plain(), maxCachedBytes)
-  return openZookeeperArchive(() => bytesToStream(buffer))
+  const archiveBytes = await readStreamToBuffer(plain(), maxCachedBytes)
+  return openZookeeperArchive(() => bytesToStream(archiveBytes))
 }
 
 async function fromFiles(
-  object: OpenedBackupObject,
-  range: { readonly fuzzEnd: bigint; readonly upTo: bigint | undefined },
+  backupObject: OpenedBackupObject,
+  zxidRange: { readonly fuzzEnd: bigint; readonly upTo: bigint | undefined },
   visitZnode: ZnodeObserver,
 ): Promise<string> {
-  const { upTo } = range
-  const tree = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(object), range)
+  const { upTo } = zxidRange
+  const tree = await rebuildAndVerifyZookeeperTree(await openBackedUpZookeeperFiles(backupObject), zxidRange)
   if (tree.claim === 'none') {
     const [note] = tree.notes
     const reason = note ? `${tree.reason} (${note.file}: expected ${note.expected}, saw ${note.saw})` : tree.reason
@@ -96,8 +96,8 @@ async function fromFiles(
     throw new StateNotInBackupError(
       `its files reach only to ${formatHex(tree.zxid)}${upTo === undefined ? '' : `, not to ${formatHex(upTo)}`}`,
     )
-  for await (const [key, znode] of tree.state.znodes()) {
-    const path = key === '' ? '/' : key
+  for await (const [znodeKey, znode] of tree.state.znodes()) {
+    const path = znodeKey === '' ? '/' : znodeKey
     visitZnode(path, () => toBackedUpZnode(path, znode, tree.state.rules))
   }
   return `the state at ${formatHex(tree.zxid)}`
@@ -106,19 +106,19 @@ async function fromFiles(
 function toBackedUpZnode(
   path: ByteString,
   { data, acl, ephemeralOwner, cversion }: Znode,
-  rules: ReplayRulesVersion,
+  replayRules: ReplayRulesVersion,
 ): BackedUpZnode {
   return {
     path,
     data: data && Buffer.from(data),
     acl: acl ?? [],
-    lifetime: getLifetime(ephemeralOwner, rules),
+    lifetime: getLifetime(ephemeralOwner, replayRules),
     createdCount: cversion,
   }
 }
 
-function getLifetime(owner: bigint, rules: ReplayRulesVersion): BackedUpZnode['lifetime'] {
-  if (owner === 0n) return 'persistent'
-  if (getClientVisibleOwner(owner, rules) !== 0n) return 'ephemeral'
-  return owner === CONTAINER_OWNER ? 'container' : 'ttl'
+function getLifetime(ephemeralOwner: bigint, replayRules: ReplayRulesVersion): BackedUpZnode['lifetime'] {
+  if (ephemeralOwner === 0n) return 'persistent'
+  if (getClientVisibleOwner(ephemeralOwner, replayRules) !== 0n) return 'ephemeral'
+  return ephemeralOwner === CONTAINER_OWNER ? 'container' : 'ttl'
 }

@@ -27,37 +27,37 @@ export interface SubtreeComparison {
 
 /** Compares the wanted znodes with ZooKeeper, without changing anything. */
 export async function compareSubtree(
-  pipe: BatchClient,
+  client: BatchClient,
   subtree: DesiredSubtree,
-  rule: SubtreeRestoreModeAndCutoff,
+  modeAndCutoff: SubtreeRestoreModeAndCutoff,
   onZnode?: (znode: WalkedZnode) => void,
 ): Promise<SubtreeComparison> {
-  await pipe.sync()
-  const ancestors = await Promise.all(subtree.ancestors.map(async znode => inspectAncestor(pipe, znode)))
-  const comparison = new SubtreeComparer(subtree, rule)
-  const { bounds, unreadable } = await walkZnodes(pipe, subtree.root, {
-    isWanted: path => comparison.wants(path) || isAboveQuotas(path, subtree.chroot),
-    onZnode: znode => {
-      comparison.see(znode)
-      onZnode?.(znode)
+  await client.sync()
+  const ancestorStates = await Promise.all(subtree.ancestors.map(async ancestor => inspectAncestor(client, ancestor)))
+  const comparer = new SubtreeComparer(subtree, modeAndCutoff)
+  const { bounds, unreadable } = await walkZnodes(client, subtree.root, {
+    isWanted: path => comparer.wants(path) || isAboveQuotas(path, subtree.chroot),
+    onZnode: liveZnode => {
+      comparer.see(liveZnode)
+      onZnode?.(liveZnode)
     },
   })
-  return { difference: comparison.result(unreadable, ancestors), upTo: bounds.last, unreadable }
+  return { difference: comparer.result(unreadable, ancestorStates), upTo: bounds.last, unreadable }
 }
 
 /**
  * Checks whether an ancestor of the subtree exists, which is all that is required. If an interrupted restore created
  * it, it may still need its real ACL.
  */
-async function inspectAncestor(pipe: BatchClient, znode: DesiredZnode): Promise<AncestorZnodeState> {
+async function inspectAncestor(client: BatchClient, znode: DesiredZnode): Promise<AncestorZnodeState> {
   const { path } = znode
   try {
-    const body = await pipe.call(opCodes.getAcl, 'getAcl', writer => writer.string(path))
-    const acl = readAcl(body)
+    const reply = await client.call(opCodes.getAcl, 'getAcl', writer => writer.string(path))
+    const acl = readAcl(reply)
     return {
       znode,
       is: isAclOfUnfinishedRestore(acl)
-        ? { waiting: readAclVersion(body.bytes.subarray(body.pos, body.end)) }
+        ? { waiting: readAclVersion(reply.bytes.subarray(reply.pos, reply.end)) }
         : 'there',
     }
   } catch (error) {
@@ -82,22 +82,22 @@ export type SubtreeRestoreCounts = Readonly<Record<'created' | 'set' | 'acls' | 
  * @throws TooManyConflictsError after several attempts; WriteAfterLostLockError; ZookeeperConnectionLostError; ZooKeeperError
  */
 export async function reconcileSubtree(
-  pipe: BatchClient,
+  client: BatchClient,
   subtree: DesiredSubtree,
-  rule: SubtreeRestoreModeAndCutoff,
+  modeAndCutoff: SubtreeRestoreModeAndCutoff,
   options: ApplySubtreeOptions & { readonly log: (text: string) => void },
 ): Promise<SubtreeRestoreCounts> {
   const appliedCounts = { create: 0, set: 0, acl: 0, remove: 0, check: 0 }
-  const counters = new Set<string>()
+  const raisedCounterPaths = new Set<string>()
   const onApplied: ApplySubtreeOptions['onApplied'] = change => {
-    if (change.kind === 'count') counters.add(change.parent)
+    if (change.kind === 'count') raisedCounterPaths.add(change.parent)
     else appliedCounts[change.kind] += 1
   }
   for (let attempt = 1; ; attempt++) {
-    const { difference } = await compareSubtree(pipe, subtree, rule)
+    const { difference } = await compareSubtree(client, subtree, modeAndCutoff)
     if (isSubtreeDiffEmpty(difference)) break
     try {
-      await applySubtreeDiff(pipe, difference, { ...options, onApplied })
+      await applySubtreeDiff(client, difference, { ...options, onApplied })
       break
     } catch (error) {
       if (!(error instanceof ConcurrentZnodeChangeError)) throw error
@@ -116,6 +116,6 @@ export async function reconcileSubtree(
     set: appliedCounts.set,
     acls: appliedCounts.acl,
     removed: appliedCounts.remove,
-    counted: counters.size,
+    counted: raisedCounterPaths.size,
   }
 }

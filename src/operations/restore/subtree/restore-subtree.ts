@@ -29,15 +29,15 @@ export const toRestoreModeAndCutoff = ({
 export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
   async probe(action, ctx) {
     const { wanted } = await readBackedUpSubtree(ctx, action)
-    const { difference } = await withBatchClient(ctx, pipe =>
-      compareSubtree(pipe, wanted, toRestoreModeAndCutoff(action)),
+    const { difference } = await withBatchClient(ctx, client =>
+      compareSubtree(client, wanted, toRestoreModeAndCutoff(action)),
     )
     return isSubtreeDiffEmpty(difference) ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, { token, signal, log }) {
     const { wanted } = await readBackedUpSubtree(ctx, action)
-    const options = {
+    const applyOptions = {
       hasCredentials: hasZookeeperUser(ctx.file.zookeeper),
       hasContainers: supportsContainerZnodes(await findOldestZookeeperVersion(ctx)),
       signal,
@@ -46,10 +46,10 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
     }
     const { created, set, acls, removed, counted } = await withBatchClient(
       ctx,
-      async pipe =>
-        reconcileSubtree(pipe, wanted, toRestoreModeAndCutoff(action), {
-          ...options,
-          fence: await readLockFenceZnode(pipe, token),
+      async client =>
+        reconcileSubtree(client, wanted, toRestoreModeAndCutoff(action), {
+          ...applyOptions,
+          fence: await readLockFenceZnode(client, token),
         }),
       { signal },
     )
@@ -62,10 +62,10 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
  * taken the lock.
  * @throws WriteAfterLostLockError
  */
-export async function readLockFenceZnode(pipe: BatchClient, token: number): Promise<LockFenceZnode> {
-  const body = await pipe.call(opCodes.getData, 'get', writer => writer.string(lockZnodePaths.token).boolean(false))
+export async function readLockFenceZnode(client: BatchClient, fencingToken: number): Promise<LockFenceZnode> {
+  const body = await client.call(opCodes.getData, 'get', writer => writer.string(lockZnodePaths.token).boolean(false))
   const currentToken = parseFencingTokenCounter(body.buffer() ?? Buffer.alloc(0))
-  if (currentToken !== token)
-    throw new WriteAfterLostLockError(`another run has the lock (token ${currentToken}, ours is ${token})`)
+  if (currentToken !== fencingToken)
+    throw new WriteAfterLostLockError(`another run has the lock (token ${currentToken}, ours is ${fencingToken})`)
   return { path: lockZnodePaths.token, version: readDataVersion(body.bytes.subarray(body.pos, body.pos + statBytes)) }
 }

@@ -17,8 +17,8 @@ export const subtreeMatchesBackupCheck: GateCheck<'subtree-as-backup'> = async (
   const saw = describeDiff(difference)
   if (saw === undefined) {
     const { unseen } = difference
-    const hiddenText = unseen.length > 0 ? `; ${unseen.length} can't be seen with these credentials` : ''
-    return { well: true, saw: `${wanted.znodes.size} znodes compared${hiddenText}`, wanted: wantedText }
+    const unreadableSuffix = unseen.length > 0 ? `; ${unseen.length} can't be seen with these credentials` : ''
+    return { well: true, saw: `${wanted.znodes.size} znodes compared${unreadableSuffix}`, wanted: wantedText }
   }
   const remedy = suggest`if a service writes there, stop it, then:  dcosctl run resume`
   return { well: false, saw, wanted: wantedText, remedy }
@@ -30,7 +30,7 @@ function describeDiff({ creates, sets, acls, removes, counters, stays }: Subtree
       ? []
       : [`${changes.length} ${label} (${formatShortList(changes.map(getDiffEntryPath).map(znodeKeyToPath))})`]
   const newerZnodes = stays.later.map(path => ({ path }))
-  const parts = [
+  const groupTexts = [
     ...formatGroup('missing', creates),
     ...formatGroup('with different data', sets),
     ...formatGroup('with a different ACL', acls),
@@ -38,5 +38,5 @@ function describeDiff({ creates, sets, acls, removes, counters, stays }: Subtree
     ...formatGroup('created since the plan was made', newerZnodes),
     ...formatGroup('that would reuse a sequence number', counters),
   ]
-  return parts.length === 0 ? undefined : parts.join(', ')
+  return groupTexts.length === 0 ? undefined : groupTexts.join(', ')
 }

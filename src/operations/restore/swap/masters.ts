@@ -36,16 +36,16 @@ export interface MasterDataSwapState {
 async function getTargetVariables(
   ctx: ClusterContext,
   node: NodeName,
-  kind: RestoredDataKind,
-  run: string,
+  dataKind: RestoredDataKind,
+  runId: string,
 ): Promise<ScriptVariables> {
-  const target = await resolveSwappedServiceAndFolders(ctx, node, kind)
-  const { root, unit, port, waits, folders, owner = '' } = target
+  const swapTarget = await resolveSwappedServiceAndFolders(ctx, node, dataKind)
+  const { root, unit, port, waits, folders, owner = '' } = swapTarget
   const places = folders.map(folder => [folder.at, folder.name, folder.root ?? []].flat().join(' ')).join('\n')
   return {
     root,
-    beside: getSwapDataFolder(kind, run, target),
-    folder: getSwapStateFolder(kind, run),
+    beside: getSwapDataFolder(dataKind, runId, swapTarget),
+    folder: getSwapStateFolder(dataKind, runId),
     unit,
     port,
     waits: waits ? 'yes' : 'no',
@@ -62,18 +62,18 @@ async function getTargetVariables(
 export async function runSwapScript(
   ctx: ClusterContext,
   node: NodeName,
-  kind: RestoredDataKind,
+  dataKind: RestoredDataKind,
   { run, token }: Pick<StepContext, 'run' | 'token'>,
   script: string,
   extraVariables: ScriptVariables = {},
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
-  const target = await getTargetVariables(ctx, node, kind, run)
-  const settle = withVariables(ensureAllOldOrNewDataScript, target)
+  const targetVariables = await getTargetVariables(ctx, node, dataKind, run)
+  const settle = withVariables(ensureAllOldOrNewDataScript, targetVariables)
   const { exit, stdout, stderr } = await host.run(script, {
     purpose: 'restoring its data',
     runAs: 'root',
-    variables: { ...target, base: dcosctlDataDirOnNode, token, run, settle, ...extraVariables },
+    variables: { ...targetVariables, base: dcosctlDataDirOnNode, token, run, settle, ...extraVariables },
     timeoutMs,
   })
   if (exit === 0) return stdout
@@ -83,23 +83,23 @@ export async function runSwapScript(
 }
 
 /**
- * Runs `work` on all masters, even if one fails.
+ * Runs `runOnMaster` on all masters, even if one fails.
  * @throws Error naming each failure
  */
 export async function runOnEachMaster(
   masters: readonly NodeName[],
-  work: (node: NodeName) => Promise<unknown>,
+  runOnMaster: (node: NodeName) => Promise<unknown>,
 ): Promise<void> {
-  const failures = await runOnMastersAndCollectFailures(masters, work)
-  if (failures.length > 0) throw new OperationError(failures.join('; '))
+  const failureMessages = await runOnMastersAndCollectFailures(masters, runOnMaster)
+  if (failureMessages.length > 0) throw new OperationError(failureMessages.join('; '))
 }
 
-/** Runs `work` on all masters, and returns a message for each one that failed. */
+/** Runs `runOnMaster` on all masters, and returns a message for each one that failed. */
 export async function runOnMastersAndCollectFailures(
   masters: readonly NodeName[],
-  work: (node: NodeName) => Promise<unknown>,
+  runOnMaster: (node: NodeName) => Promise<unknown>,
 ): Promise<readonly string[]> {
-  const results = await Promise.allSettled(masters.map(work))
+  const results = await Promise.allSettled(masters.map(runOnMaster))
   return results.flatMap((result, index) =>
     result.status === 'rejected' ? [`${masters[index]}: ${errorMessage(result.reason)}`] : [],
   )
@@ -109,11 +109,11 @@ export async function runOnMastersAndCollectFailures(
 async function readSwapState(
   ctx: ClusterContext,
   node: NodeName,
-  kind: RestoredDataKind,
-  run: string,
+  dataKind: RestoredDataKind,
+  runId: string,
 ): Promise<MasterDataSwapState> {
   const host = await ctx.hosts.host(node)
-  const variables = { ...(await getTargetVariables(ctx, node, kind, run)), fence: '' }
+  const variables = { ...(await getTargetVariables(ctx, node, dataKind, runId)), fence: '' }
   return parseState(
     await runScriptOrThrow(host, 'looking at its data', readSwapStateScript, {
       runAs: 'root',
@@ -131,25 +131,25 @@ async function readSwapState(
 export const fenceAndReadSwapState = async (
   ctx: ClusterContext,
   node: NodeName,
-  kind: RestoredDataKind,
+  dataKind: RestoredDataKind,
   stepContext: Pick<StepContext, 'run' | 'token'>,
 ): Promise<MasterDataSwapState> =>
-  parseState(await runSwapScript(ctx, node, kind, stepContext, readSwapStateScript, { fence: 'yes' }))
+  parseState(await runSwapScript(ctx, node, dataKind, stepContext, readSwapStateScript, { fence: 'yes' }))
 
 function parseState(stdout: string): MasterDataSwapState {
-  const fields = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))
+  const valueByKey = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))
   return {
-    laid: fields.get('laid') ?? '',
-    mark: fields.get('mark') === 'yes',
-    isPrepared: fields.get('ready') === 'yes',
-    guard: fields.get('guard') === 'yes',
-    active: fields.get('active') === 'active',
+    laid: valueByKey.get('laid') ?? '',
+    mark: valueByKey.get('mark') === 'yes',
+    isPrepared: valueByKey.get('ready') === 'yes',
+    guard: valueByKey.get('guard') === 'yes',
+    active: valueByKey.get('active') === 'active',
   }
 }
 
 export const readSwapStates = (
   ctx: ClusterContext,
   masters: readonly NodeName[],
-  kind: RestoredDataKind,
+  dataKind: RestoredDataKind,
   run: string,
-): Promise<readonly MasterDataSwapState[]> => Promise.all(masters.map(node => readSwapState(ctx, node, kind, run)))
+): Promise<readonly MasterDataSwapState[]> => Promise.all(masters.map(node => readSwapState(ctx, node, dataKind, run)))

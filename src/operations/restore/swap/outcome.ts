@@ -13,34 +13,34 @@ import {
 } from './swap-targets.ts'
 
 /** Returns the explanation, or undefined if the run swaps no data. */
-export function describeSwapOutcome(state: RunState): string | undefined {
-  const { plan, blocks, run } = state
-  const duringPart = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
-  const swap = duringPart?.kind === 'during' ? duringPart.parts.find(part => part.kind === 'step') : undefined
+export function describeSwapOutcome(runState: RunState): string | undefined {
+  const { plan, blocks, run } = runState
+  const duringBlock = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
+  const swap = duringBlock?.kind === 'during' ? duringBlock.parts.find(part => part.kind === 'step') : undefined
   const dataKind = swap?.kind === 'step' && 'what' in swap.action ? asReplacedData(swap.action.what) : undefined
-  if (duringPart?.kind !== 'during' || !swap || !dataKind) return undefined
-  if (blocks.get(duringPart.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
-  if (!isRestored(state, duringPart, swap.id)) return 'The old data is in use, unchanged.'
-  const { swap: purpose } = getRunbookTraits(plan)
-  if (purpose === 'restores-members')
+  if (duringBlock?.kind !== 'during' || !swap || !dataKind) return undefined
+  if (blocks.get(duringBlock.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
+  if (!isRestored(runState, duringBlock, swap.id)) return 'The old data is in use, unchanged.'
+  const { swap: swapPurpose } = getRunbookTraits(plan)
+  if (swapPurpose === 'restores-members')
     return [
       `The restored data is in use. Each member keeps the old data in ${basename(getSwapDataFolder(dataKind, run))}/old, in its dataDir and dataLogDir.`,
       'To go back and lose everything written since, stop ZooKeeper on all members, replace each version-2 with the folder in old, and start it again.',
     ].join('\n')
   const locationNote = dataKind === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
   const oldDataFolder = `${getSwapDataFolder(dataKind, run)}/old${locationNote}`
-  if (purpose === 'empties-log') {
+  if (swapPurpose === 'empties-log') {
     return `The old logs are in ${oldDataFolder}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
   }
-  if (purpose === 'rebuilds-master' || purpose === 'rebuilds-member') {
-    const [peersNoun, folder] =
-      purpose === 'rebuilds-member'
+  if (swapPurpose === 'rebuilds-master' || swapPurpose === 'rebuilds-member') {
+    const [peersNoun, oldDataLocation] =
+      swapPurpose === 'rebuilds-member'
         ? ['members', `${basename(getSwapDataFolder(dataKind, run))}/old, in dataDir and dataLogDir`]
         : ['masters', oldDataFolder]
-    const node = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
-    const copies = state.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
+    const rebuiltNode = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
+    const copies = runState.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
     return [
-      `ZooKeeper on ${node} ${copies} from the other ${peersNoun}. The old data is in ${folder} on ${node}.`,
+      `ZooKeeper on ${rebuiltNode} ${copies} from the other ${peersNoun}. The old data is in ${oldDataLocation} on ${rebuiltNode}.`,
       'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
     ].join('\n')
   }
@@ -62,11 +62,11 @@ export function describeSwapOutcome(state: RunState): string | undefined {
 function isRestored(
   { steps }: RunState,
   { close }: DuringBlock<{ do: string }, { ask: string }>,
-  swap: string,
+  swapStepId: string,
 ): boolean {
   const startStep = steps.get(close.id)
   const output = startStep?.is === 'finished' ? startStep.evidence : ''
-  return wasStartedWithNewData(output) || (!wasStartedWithOldData(output) && steps.get(swap)?.is === 'finished')
+  return wasStartedWithNewData(output) || (!wasStartedWithOldData(output) && steps.get(swapStepId)?.is === 'finished')
 }
 
 const asReplacedData = (value: unknown): RestoredDataKind | undefined => restoredDataKindSchema.safeParse(value).data

@@ -17,13 +17,13 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
   { what, masters, version, room },
   ctx,
 ) => {
-  const [steps, ...obstacles] = await Promise.all([
+  const [runningStepsVerdict, ...obstacles] = await Promise.all([
     checkNoRunningSteps(ctx, listMasterNames(ctx), 'pass'),
     ...masters.map(node => findProblem(ctx, node, what, version, room)),
   ])
-  if (steps) return steps
-  const problems = masters.flatMap((node, at) =>
-    obstacles[at] === undefined ? [] : { node, message: `${node}: ${obstacles[at]}` },
+  if (runningStepsVerdict) return runningStepsVerdict
+  const problems = masters.flatMap((node, index) =>
+    obstacles[index] === undefined ? [] : { node, message: `${node}: ${obstacles[index]}` },
   )
   const wanted = `DC/OS ${version} and ${room} KiB free on each`
   if (problems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }
@@ -33,22 +33,22 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
 async function findProblem(
   ctx: ClusterContext,
   node: string,
-  kind: RestoredDataKind,
-  version: string,
+  dataKind: RestoredDataKind,
+  wantedVersion: string,
   requiredKib: number,
 ): Promise<string | undefined> {
   try {
-    const { root, unit } = await resolveSwappedServiceAndFolders(ctx, node, kind)
-    const runs = (await fetchNodeStatus(ctx, node)).version
-    if (runs !== version) return `runs DC/OS ${runs ?? 'of an unknown version'}`
+    const { root, unit } = await resolveSwappedServiceAndFolders(ctx, node, dataKind)
+    const runningVersion = (await fetchNodeStatus(ctx, node)).version
+    if (runningVersion !== wantedVersion) return `runs DC/OS ${runningVersion ?? 'of an unknown version'}`
     const host = await ctx.hosts.host(node)
-    const { stdout, ...outcome } = await host.run(freeSpaceScript, {
+    const { stdout, ...scriptResult } = await host.run(freeSpaceScript, {
       purpose: 'checking it for a restore',
       runAs: 'root',
       variables: { root, unit },
       timeoutMs: 15_000,
     })
-    if (outcome.exit !== 0) return formatScriptFailureReason(outcome)
+    if (scriptResult.exit !== 0) return formatScriptFailureReason(scriptResult)
     return Number(stdout) >= requiredKib
       ? undefined
       : `only ${Number(stdout)} KiB free in ${root}, of ${requiredKib} needed`

@@ -30,9 +30,9 @@ export async function probeStagedDataOnMasters(
   { what, masters, image }: Pick<DataStagingRequest, 'what' | 'masters' | 'image'>,
   { run }: Pick<StepContext, 'run'>,
 ): Promise<StepProbeResult> {
-  const states = await readSwapStates(ctx, masters, what, run)
-  const [firstState] = states
-  return firstState?.laid.startsWith(`image=${image} `) && states.every(({ laid }) => laid === firstState.laid)
+  const swapStates = await readSwapStates(ctx, masters, what, run)
+  const [firstState] = swapStates
+  return firstState?.laid.startsWith(`image=${image} `) && swapStates.every(({ laid }) => laid === firstState.laid)
     ? 'in-place'
     : 'absent'
 }
@@ -47,29 +47,29 @@ export async function stageDataOnMasters(
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, what, stepContext, prepareStagingFolderScript, { requiredKib: room }),
   )
-  const sums: string[] = []
-  let bytes = 0
-  const targets = await Promise.all(
+  const checksumLines: string[] = []
+  let totalBytes = 0
+  const uploadTargets = await Promise.all(
     masters.map(async node => ({
       host: () => ctx.hosts.host(node),
       runAs: await resolveSwappedServiceAndFolders(ctx, node, what),
     })),
   )
   for await (const file of files) {
-    const destinations = targets.map(target => ({
+    const destinations = uploadTargets.map(target => ({
       ...target,
       path: `${getSwapDataFolder(what, stepContext.run, target.runAs)}/new/${file.path}`,
     }))
-    const upload = await uploadInChunks(destinations, file.bytes, stepContext.signal)
-    sums.push(`${upload.sha256}  ${file.path}`)
-    bytes += upload.bytes
+    const uploadResult = await uploadInChunks(destinations, file.bytes, stepContext.signal)
+    checksumLines.push(`${uploadResult.sha256}  ${file.path}`)
+    totalBytes += uploadResult.bytes
   }
-  const description = `image=${image} epoch=${epoch ?? 'none'} bytes=${bytes}`
+  const stagedInfo = `image=${image} epoch=${epoch ?? 'none'} bytes=${totalBytes}`
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, what, stepContext, verifyStagedDataScript, {
-      checksums: sums.join('\n'),
-      description: description,
+      checksums: checksumLines.join('\n'),
+      description: stagedInfo,
     }),
   )
-  return bytes
+  return totalBytes
 }

@@ -13,23 +13,23 @@ import { formatSwapStartResult, getDefaultSwappedServiceAndFolders, getSwappedSe
 
 export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async probe({ what, masters }, ctx, { run }) {
-    const states = await readSwapStates(ctx, masters, what, run)
-    const isSettled = states.every(({ active, guard }) => active && !guard)
-    return isSettled && new Set(states.map(({ mark }) => mark)).size === 1 ? 'in-place' : 'absent'
+    const swapStates = await readSwapStates(ctx, masters, what, run)
+    const isSettled = swapStates.every(({ active, guard }) => active && !guard)
+    return isSettled && new Set(swapStates.map(({ mark }) => mark)).size === 1 ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
     const { what, masters } = action
-    const data = await chooseData(action, ctx, stepContext)
+    const newOrOld = await chooseData(action, ctx, stepContext)
     const mayLackQuorum = getDefaultSwappedServiceAndFolders(what).startsOnlyWithQuorum ? 'yes' : ''
     await runOnEachMaster(masters, async node => {
-      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, { want: data, mayLackQuorum })
+      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, { want: newOrOld, mayLackQuorum })
       await disarmRestartTimer(
         await ctx.hosts.host(node),
         getSwapRestartTimerName(getSwappedServiceUnitName(ctx, what, node), stepContext.run),
       )
     })
-    return formatSwapStartResult(getSwappedServiceUnitName(ctx, what, ...masters), masters, data)
+    return formatSwapStartResult(getSwappedServiceUnitName(ctx, what, ...masters), masters, newOrOld)
   },
 }
 
@@ -45,18 +45,18 @@ async function chooseData(
 ): Promise<'new' | 'old'> {
   const { mustEndFirst = [] } = stepContext
   const results = await Promise.allSettled(masters.map(node => fenceAndReadSwapState(ctx, node, what, stepContext)))
-  const states = results.flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
-  if (states.some(({ mark }) => mark)) return 'new'
-  const failures = results.flatMap((outcome, index) =>
+  const swapStates = results.flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
+  if (swapStates.some(({ mark }) => mark)) return 'new'
+  const failureMessages = results.flatMap((outcome, index) =>
     outcome.status === 'rejected' ? [formatUnreachable(masters[index] ?? '', outcome.reason)] : [],
   )
   // If the swap has begun, two steps are unfinished: the swap step and this start step. Without a swap, no master has a
   // commit mark.
-  const swapBegun = mustEndFirst.length > 1
+  const hasSwapBegun = mustEndFirst.length > 1
   // Commit marks are only written once every master is ready, so a master that isn't ready proves that there are none.
-  if (failures.length === 0 || !swapBegun || states.some(({ isPrepared }) => !isPrepared)) return 'old'
+  if (failureMessages.length === 0 || !hasSwapBegun || swapStates.some(({ isPrepared }) => !isPrepared)) return 'old'
   throw new OperationError(
-    `it is not known which data is the right one: ${failures.join('; ')}, and no other master has the mark`,
+    `it is not known which data is the right one: ${failureMessages.join('; ')}, and no other master has the mark`,
   )
 }
 

@@ -13,8 +13,8 @@ import { getSwappedServiceUnitName } from './swap-targets.ts'
 export const stopServiceForSwapHandler: ActionHandler<'stop-for-swap'> = {
   /** Once every master has its commit mark, there is nothing left to stop. */
   async probe({ what, masters }, ctx, { run }) {
-    const states = await readSwapStates(ctx, masters, what, run)
-    return states.every(({ mark }) => mark) ? 'in-place' : 'absent'
+    const swapStates = await readSwapStates(ctx, masters, what, run)
+    return swapStates.every(({ mark }) => mark) ? 'in-place' : 'absent'
   },
 
   async perform({ what, masters, backAfter }, ctx, stepContext) {

@@ -28,27 +28,27 @@ const maxPreparedSeconds = 30
 
 export const swapDataHandler: ActionHandler<'swap-data'> = {
   async probe({ what, masters }, ctx, { run }) {
-    const states = await readSwapStates(ctx, masters, what, run)
-    return states.every(({ mark }) => mark) ? 'in-place' : 'absent'
+    const swapStates = await readSwapStates(ctx, masters, what, run)
+    return swapStates.every(({ mark }) => mark) ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
     const { what, masters } = action
     for (let attemptsLeft = maxAttempts; ; attemptsLeft--) {
-      const states = await readSwapStates(ctx, masters, what, stepContext.run)
-      const unmarkedNodes = masters.filter((_, index) => !states[index]?.mark)
-      if (unmarkedNodes.length === 0) return `the new data is in place on ${masters.join(', ')}`
+      const swapStates = await readSwapStates(ctx, masters, what, stepContext.run)
+      const uncommittedNodes = masters.filter((_, index) => !swapStates[index]?.mark)
+      if (uncommittedNodes.length === 0) return `the new data is in place on ${masters.join(', ')}`
       try {
-        await swapAndPrepare(action, unmarkedNodes, states, ctx, stepContext)
+        await swapAndPrepare(action, uncommittedNodes, swapStates, ctx, stepContext)
       } catch (error) {
-        if (unmarkedNodes.length === masters.length || attemptsLeft === 1) throw error
+        if (uncommittedNodes.length === masters.length || attemptsLeft === 1) throw error
         continue
       }
       stepContext.signal.throwIfAborted() // This is the last chance to abort before committing.
-      const failures = await runOnMastersAndCollectFailures(unmarkedNodes, node =>
+      const commitFailures = await runOnMastersAndCollectFailures(uncommittedNodes, node =>
         runSwapScript(ctx, node, what, stepContext, commitSwapScript, { maxSeconds: getPreparedLimitSeconds(action) }),
       )
-      if (failures.length > 0 && attemptsLeft === 1) throw new OperationError(failures.join('; '))
+      if (commitFailures.length > 0 && attemptsLeft === 1) throw new OperationError(commitFailures.join('; '))
     }
   },
 }
@@ -58,18 +58,18 @@ const getPreparedLimitSeconds = ({ backAfter }: ActionOf<'swap-data'>): number =
 
 async function swapAndPrepare(
   { what, backAfter, masters: allMasters }: ActionOf<'swap-data'>,
-  masters: readonly NodeName[],
-  states: readonly MasterDataSwapState[],
+  mastersToSwap: readonly NodeName[],
+  swapStates: readonly MasterDataSwapState[],
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<void> {
-  await runOnEachMaster(masters, async node => {
-    const epoch = /epoch=(\d+)/.exec(states[allMasters.indexOf(node)]?.laid ?? '')?.[1] ?? 'none'
-    await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: epoch })
+  await runOnEachMaster(mastersToSwap, async node => {
+    const stagedEpoch = /epoch=(\d+)/.exec(swapStates[allMasters.indexOf(node)]?.laid ?? '')?.[1] ?? 'none'
+    await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: stagedEpoch })
   })
-  stepContext.log(`switched on ${masters.join(', ')}`)
-  await runOnEachMaster(masters, node =>
+  stepContext.log(`switched on ${mastersToSwap.join(', ')}`)
+  await runOnEachMaster(mastersToSwap, node =>
     armSwapRestartTimer(ctx, node, getSwappedServiceUnitName(ctx, what, node), stepContext, backAfter),
   )
-  await runOnEachMaster(masters, node => runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript))
+  await runOnEachMaster(mastersToSwap, node => runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript))
 }

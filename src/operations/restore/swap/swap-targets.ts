@@ -30,15 +30,15 @@ export interface SwappedServiceAndFolders extends ServiceDataLocation {
   readonly startsOnlyWithQuorum?: true
 }
 
-function zookeeperTarget(server: ZookeeperServerSettings): SwappedServiceAndFolders {
-  const { root, logRoot, dataDir, dataLogDir } = server
+function zookeeperTarget(serverSettings: ZookeeperServerSettings): SwappedServiceAndFolders {
+  const { root, logRoot, dataDir, dataLogDir } = serverSettings
   const snapshots = { at: relative(root, `${dataDir}/version-2`), name: 'snapshot' }
-  const logs = {
+  const logFolder = {
     at: relative(logRoot, `${dataLogDir}/version-2`),
     name: 'transactions',
     ...(logRoot !== root && { root: logRoot }),
   }
-  return { ...server, folders: dataLogDir === dataDir ? [snapshots] : [snapshots, logs], waits: false }
+  return { ...serverSettings, folders: dataLogDir === dataDir ? [snapshots] : [snapshots, logFolder], waits: false }
 }
 
 const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders } = {
@@ -61,18 +61,18 @@ const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders 
   },
 }
 
-export const getDefaultSwappedServiceAndFolders = (kind: RestoredDataKind): SwappedServiceAndFolders =>
-  swapTargets[kind]
+export const getDefaultSwappedServiceAndFolders = (dataKind: RestoredDataKind): SwappedServiceAndFolders =>
+  swapTargets[dataKind]
 
 /** Returns the swap target with the actual paths on that master. */
 export const resolveSwappedServiceAndFolders = async (
   ctx: ClusterContext,
   node: NodeName,
-  kind: RestoredDataKind,
+  dataKind: RestoredDataKind,
 ): Promise<SwappedServiceAndFolders> =>
-  kind === 'zookeeper'
+  dataKind === 'zookeeper'
     ? zookeeperTarget(getZookeeperServerSettings(ctx, node))
-    : { ...swapTargets[kind], ...(kind === 'replicated-log' && (await findMesosMasterDataLocation(ctx, node))) }
+    : { ...swapTargets[dataKind], ...(dataKind === 'replicated-log' && (await findMesosMasterDataLocation(ctx, node))) }
 
 /** Returns the service's unit on a node. With several nodes, different names are joined with "or" for messages. */
 export const getSwappedServiceUnitName = (
@@ -87,11 +87,11 @@ export const getSwappedServiceUnitName = (
   ].join(' or ')
 
 /** Returns the root-owned folder that holds the swap's state files. */
-export const getSwapStateFolder = (kind: RestoredDataKind, run: string): string =>
-  `${dcosctlDataDirOnNode}/${escapeUnitName(run)}/restore-${kind}`
+export const getSwapStateFolder = (dataKind: RestoredDataKind, runId: string): string =>
+  `${dcosctlDataDirOnNode}/${escapeUnitName(runId)}/restore-${dataKind}`
 
 /** Returns the folder for the new and old data. It is on the data's file system, and owned by the service's user. */
-export const getSwapDataFolder = (kind: RestoredDataKind, run: string, { root } = swapTargets[kind]): string =>
+export const getSwapDataFolder = (dataKind: RestoredDataKind, run: string, { root } = swapTargets[dataKind]): string =>
   `${root}/.dcosctl-restore-${escapeUnitName(run)}`
 
 /**
@@ -102,7 +102,7 @@ const resultSuffixes = { new: 'with the new data', old: 'with the old data' } as
 export const formatSwapStartResult = (
   unit: string,
   masters: readonly string[],
-  data: keyof typeof resultSuffixes,
-): string => `${unit} runs on ${masters.join(', ')}, ${resultSuffixes[data]}`
-export const wasStartedWithOldData = (output: string): boolean => output.endsWith(resultSuffixes.old)
-export const wasStartedWithNewData = (output: string): boolean => output.endsWith(resultSuffixes.new)
+  newOrOld: keyof typeof resultSuffixes,
+): string => `${unit} runs on ${masters.join(', ')}, ${resultSuffixes[newOrOld]}`
+export const wasStartedWithOldData = (startEvidence: string): boolean => startEvidence.endsWith(resultSuffixes.old)
+export const wasStartedWithNewData = (startEvidence: string): boolean => startEvidence.endsWith(resultSuffixes.new)

@@ -19,16 +19,16 @@ export interface CurrentMemberZnodeTrees {
 
 /** Reads the trees of all members, because any single one may be the one that has lost data. */
 export async function readCurrentMemberZnodeTrees(ctx: ClusterContext): Promise<CurrentMemberZnodeTrees> {
-  const names = listMasterNames(ctx)
-  const compared = await compareMembersZnodeByZnode(ctx, names)
+  const memberNames = listMasterNames(ctx)
+  const compared = await compareMembersZnodeByZnode(ctx, memberNames)
   const [bestMember, ...otherMembers] = sortMembersByAgreement(
     compared.liveMembers.map(({ name }) => name),
     compared,
   )
   // Fall back to one member: its files may fit into memory when those of all members don't.
-  const triesOne = compared.ofFiles.trees.length === 0 && bestMember !== undefined && otherMembers.length > 0
-  const { trees } = triesOne ? await compareMemberTrees(ctx, [bestMember]) : compared.ofFiles
-  const members = names.filter(name => !trees.some(({ members }) => members.includes(name)))
+  const fallsBackToOne = compared.ofFiles.trees.length === 0 && bestMember !== undefined && otherMembers.length > 0
+  const { trees } = fallsBackToOne ? await compareMemberTrees(ctx, [bestMember]) : compared.ofFiles
+  const members = memberNames.filter(name => !trees.some(({ members }) => members.includes(name)))
   const reason = [...compared.ofFiles.notCompared, ...compared.notCompared].find(({ name }) => members.includes(name))
   return {
     trees,

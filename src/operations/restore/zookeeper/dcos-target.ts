@@ -26,8 +26,8 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
   hasIdentityInTree: true,
   createTarget: createDcosRestoreTarget,
   async estimateSnapshotBytes(ctx, leader) {
-    const counters = await fetchZookeeperMntrCounters(ctx, leader)
-    const readCounter = (name: string) => Number(counters.get(name) ?? 0)
+    const mntrCounters = await fetchZookeeperMntrCounters(ctx, leader)
+    const readCounter = (counterName: string) => Number(mntrCounters.get(counterName) ?? 0)
     return readCounter('zk_approximate_data_size') + readCounter('zk_znode_count') * znodeOverheadBytes
   },
   describeRestart: () => [],
@@ -42,12 +42,12 @@ export const dcosZookeeperRestoreStrategy: ClusterKindRestoreStrategy = {
 
 async function createDcosRestoreTarget(
   ctx: ClusterContext,
-  backup: Manifest,
+  manifest: Manifest,
   { serverVersion }: ObjectContentOfKind<'zookeeper-files'>,
-  identity: string | undefined,
+  ageIdentity: string | undefined,
 ): Promise<RestoreNotesAndPlanBuilder> {
-  const versions = await requireMatchingDcosVersion(ctx, backup, identity)
-  const addresses = ctx.file.masters.map(({ address }) => address)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, ageIdentity)
+  const masterAddresses = ctx.file.masters.map(({ address }) => address)
   return {
     // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
     // enables.
@@ -57,10 +57,10 @@ async function createDcosRestoreTarget(
         'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks that are older than the backup keep running; their schedulers end newer ones.',
       ),
       'Agents stay registered: Mesos keeps them in its replicated logs, which are not restored here.',
-      formatRestoreVersionNote(versions),
+      formatRestoreVersionNote(dcosVersions),
     ],
-    editTree: async (tree, edits) => withCurrentMembers(edits, await readMemberLists(tree), addresses),
-    runbook: options => buildRestoreZookeeperPlan({ ...options, version: versions.now }),
+    editTree: async (tree, edits) => withCurrentMembers(edits, await readMemberLists(tree), masterAddresses),
+    runbook: options => buildRestoreZookeeperPlan({ ...options, version: dcosVersions.now }),
   }
 }
 
@@ -91,25 +91,25 @@ async function findMissingFollowers(
   leader: string | undefined,
   { length }: readonly string[],
 ): Promise<string | undefined> {
-  const counters = leader === undefined ? undefined : await fetchZookeeperMntrCounters(ctx, leader)
-  const syncedCount = Number(counters?.get('zk_synced_followers') ?? length)
+  const mntrCounters = leader === undefined ? undefined : await fetchZookeeperMntrCounters(ctx, leader)
+  const syncedCount = Number(mntrCounters?.get('zk_synced_followers') ?? length)
   return syncedCount >= length ? undefined : `${leader} has ${syncedCount} synced followers, not ${length}`
 }
 
 async function findIdProblem(ctx: ClusterContext, node: string, peers: readonly string[]): Promise<string | undefined> {
-  const [id, ...peerIds] = await Promise.all([node, ...peers].map(name => readServerId(ctx, name)))
-  if (!id) return `${node} has no id in ${zookeeperIdFile}`
-  const duplicate = peers[peerIds.indexOf(id)]
-  return duplicate === undefined ? undefined : `${node} and ${duplicate} have the same id, ${id}`
+  const [serverId, ...peerIds] = await Promise.all([node, ...peers].map(name => readServerId(ctx, name)))
+  if (!serverId) return `${node} has no id in ${zookeeperIdFile}`
+  const peerWithSameId = peers[peerIds.indexOf(serverId)]
+  return peerWithSameId === undefined ? undefined : `${node} and ${peerWithSameId} have the same id, ${serverId}`
 }
 
 async function readServerId({ hosts }: ClusterContext, node: string): Promise<string> {
   const host = await hosts.host(node)
-  const options = {
+  const runOptions = {
     purpose: "reading ZooKeeper's id",
     runAs: zookeeperDataLocation,
     args: [zookeeperIdFile],
     timeoutMs: 15_000,
   }
-  return (await host.run('head -c 20 "$1"', options)).stdout.trim()
+  return (await host.run('head -c 20 "$1"', runOptions)).stdout.trim()
 }

@@ -60,41 +60,41 @@ export const ensembleRestoreStrategy: ClusterKindRestoreStrategy = {
  */
 async function createEnsembleRestoreTarget(
   ctx: ClusterContext,
-  backup: Manifest,
+  manifest: Manifest,
   { largestZnode }: ObjectContentOfKind<'zookeeper-files'>,
 ): Promise<RestoreNotesAndPlanBuilder> {
   assertSudoIsOn(ctx, 'A restore of all data')
   const { members = [] } = ctx.file
-  const hosts = await inspectAllMembers(ctx)
-  for (const { name, privatePath } of hosts)
+  const inspectedHosts = await inspectAllMembers(ctx)
+  for (const { name, privatePath } of inspectedHosts)
     if (privatePath !== undefined)
       throw refusedError(
         `The data of ZooKeeper on ${name} can't be replaced: ${describePrivatePath(privatePath)}.`,
         'name the real folder in zoo.cfg and the cluster file, and remove that mount from the unit',
       )
-  const tooSmall = hosts
+  const lowLimitMembers = inspectedHosts
     .filter(host => largestZnode && largestZnode.bytes > maxLoadableBytes(host))
     .map(({ name }) => name)
-  if (largestZnode && tooSmall.length > 0)
+  if (largestZnode && lowLimitMembers.length > 0)
     throw refusedError(
-      `ZooKeeper on ${tooSmall.join(', ')} could not load this backup: ${largestZnode.path} has ${largestZnode.bytes} bytes, more than jute.maxbuffer allows there.`,
+      `ZooKeeper on ${lowLimitMembers.join(', ')} could not load this backup: ${largestZnode.path} has ${largestZnode.bytes} bytes, more than jute.maxbuffer allows there.`,
       suggest`start every member with:  -Djute.maxbuffer=${2 * largestZnode.bytes}`,
     )
-  const isSame = !isBackupFromOtherMembers(backup, ctx.file)
-  const config = buildConfigZnode(hosts)
+  const isSameEnsemble = !isBackupFromOtherMembers(manifest, ctx.file)
+  const config = buildConfigZnode(inspectedHosts)
   // ZooKeeper 3.4 would delete containers, so a different ensemble only gets them if its version is known.
-  const version = await findOldestZookeeperVersion(ctx)
-  const keepsContainers = version === undefined ? isSame : supportsContainerZnodes(version)
+  const oldestVersion = await findOldestZookeeperVersion(ctx)
+  const keepsContainers = oldestVersion === undefined ? isSameEnsemble : supportsContainerZnodes(oldestVersion)
   const withoutUnit = members.filter(({ unit }) => unit === undefined).map(({ name }) => name)
-  const newMarks = hosts.every(supportsTtl) ? 'containers-and-ttl' : 'containers'
+  const supportedZnodeKinds = inspectedHosts.every(supportsTtl) ? 'containers-and-ttl' : 'containers'
   return {
-    marks: () => (keepsContainers ? newMarks : 'none'),
+    marks: () => (keepsContainers ? supportedZnodeKinds : 'none'),
     notes: omitFalse<Note>(
       stopNote(
         'All clients lose their sessions. Those that remember what they read, such as Solr, should be stopped before, and started again afterwards.',
       ),
-      !isSame &&
-        backup.cluster.name === ctx.file.cluster.name &&
+      !isSameEnsemble &&
+        manifest.cluster.name === ctx.file.cluster.name &&
         'Members that are only in the backup are not touched. Stop them and their nightly backups, and point the clients to the new ones.',
       withoutUnit.length > 0 && formatTemporarySystemdUnitNote(withoutUnit),
     ),
@@ -108,9 +108,9 @@ async function createEnsembleRestoreTarget(
  */
 function buildConfigZnode(hosts: readonly InspectedMemberHost[]): readonly string[] {
   const serverLines = hosts.flatMap(({ servers }) => servers.filter(({ host }) => !isWildcardAddress(host)))
-  const lines = new Map(serverLines.toSorted((a, b) => a.id - b.id).map(({ id, line }) => [id, line]))
-  const version = /\.([0-9a-f]+)$/.exec(hosts[0]?.dynamicConfig ?? '')?.[1] ?? '0'
-  return lines.size === 0 ? [] : [...lines.values(), `version=${version}`]
+  const lineByServerId = new Map(serverLines.toSorted((a, b) => a.id - b.id).map(({ id, line }) => [id, line]))
+  const configVersion = /\.([0-9a-f]+)$/.exec(hosts[0]?.dynamicConfig ?? '')?.[1] ?? '0'
+  return lineByServerId.size === 0 ? [] : [...lineByServerId.values(), `version=${configVersion}`]
 }
 
 const supportsTtl = (host: InspectedMemberHost): boolean =>
@@ -136,15 +136,15 @@ export async function inspectAllMembers(ctx: ClusterContext): Promise<readonly I
   const other = reachedMembers.length === 0 ? errors[0] : errors.find(error => !(error instanceof NodeUnreachableError))
   if (other !== undefined) throw other
   const offlineNames = names.filter(name => !reachedMembers.some(member => member.name === name))
-  const list = formatFullList(offlineNames)
+  const offlineText = formatFullList(offlineNames)
   throw new DcosctlError('REFUSED', {
     what: [
       `${errorMessage(errors[0]).replace(/\.$/, '')}.`,
-      `A restore of everything needs every member's host: ${list} would come back with other data, and could win an election.`,
+      `A restore of everything needs every member's host: ${offlineText} would come back with other data, and could win an election.`,
     ],
     state: 'Nothing was changed.',
     next: [
-      `switch ${list} on, and run the restore again; ZooKeeper need not run there`,
+      `switch ${offlineText} on, and run the restore again; ZooKeeper need not run there`,
       ...(suggestRemoval(ctx, reachedMembers, offlineNames) ?? [
         suggest`or set up a new ensemble, and restore into that:  dcosctl init --zookeeper HOST --from STORE --config new.yaml`,
       ]),
@@ -161,15 +161,15 @@ function suggestRemoval(
 ): readonly Suggestion[] | undefined {
   const voters = reached.filter(({ name }) => !getEnsembleMember(ctx, name).observer)
   if (voters.length < 2 || reached.some(({ servers }) => servers.some(({ group }) => group !== 0))) return undefined
-  const list = formatFullList(offlineNames)
-  const lines = `/^ *server[.](${offlineNames.map(name => getEnsembleMember(ctx, name).id).join('|')})[ =:]/d`
+  const offlineText = formatFullList(offlineNames)
+  const sedExpression = `/^ *server[.](${offlineNames.map(name => getEnsembleMember(ctx, name).id).join('|')})[ =:]/d`
   const membersByFile = Map.groupBy(reached, ({ config, dynamicConfig }) => dynamicConfig ?? config)
   return [
-    ...[...membersByFile].map(([file, group]) => {
-      const command = `sed -i.before -E "${lines}" ${shell`${file}`}`
-      return suggest`or go on without ${list}. First take it out of ${file}:  dcosctl node exec ${group.map(({ name }) => name)} --sudo -- ${command}`
+    ...[...membersByFile].map(([configPath, fileMembers]) => {
+      const sedCommand = `sed -i.before -E "${sedExpression}" ${shell`${configPath}`}`
+      return suggest`or go on without ${offlineText}. First take it out of ${configPath}:  dcosctl node exec ${fileMembers.map(({ name }) => name)} --sudo -- ${sedCommand}`
     }),
-    `then delete ${list} from \`members\` in the cluster file, and run the restore again`,
-    `before ${list} ever joins again, empty its version-2 folders`,
+    `then delete ${offlineText} from \`members\` in the cluster file, and run the restore again`,
+    `before ${offlineText} ever joins again, empty its version-2 folders`,
   ]
 }

@@ -24,11 +24,11 @@ export async function buildLockZnodesForRestoredData(
   const diskLock = listValidDiskLocks(await readDiskLocks(ctx)).find(({ node }) => node.run === run)
   if (!diskLock) throw new OperationError(`no master has the lock of run ${run} on its disk`)
   const { format, cluster, runbook, who, since, token } = diskLock.node
-  const claim: LockRecord = { format, cluster, run, runbook, who, since, state: 'running', token }
+  const lockRecord: LockRecord = { format, cluster, run, runbook, who, since, state: 'running', token }
   return [
     { path: lockZnodePaths.root, data: Buffer.alloc(0), children: 3 },
     { path: lockZnodePaths.token, data: encodeFencingTokenCounter(token), children: 0 },
-    { path: lockZnodePaths.claim, data: encodeLockRecord(claim), children: 0 },
+    { path: lockZnodePaths.claim, data: encodeLockRecord(lockRecord), children: 0 },
     { path: lockZnodePaths.reading, data: Buffer.alloc(0), children: 0 },
   ]
 }

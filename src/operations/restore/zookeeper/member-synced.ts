@@ -11,10 +11,10 @@ import { findQuorumProblem } from '../../../plan/facts/zookeeper-members.ts'
 import { getRestoreStrategyForClusterKind } from './strategy.ts'
 
 export const rebuiltMemberSyncedCheck: GateCheck<'member-is-filled'> = async ({ node, others }, ctx) => {
-  const members = await fetchZookeeperMembers(ctx, [node, ...others])
-  const leader = members.find(({ state }) => state === 'leads')?.name
+  const memberStatuses = await fetchZookeeperMembers(ctx, [node, ...others])
+  const leader = memberStatuses.find(({ state }) => state === 'leads')?.name
   const problem =
-    findQuorumProblem(members) ??
+    findQuorumProblem(memberStatuses) ??
     (await getRestoreStrategyForClusterKind(ctx).findRejoinProblem(ctx, node, others, leader)) ??
     (await findDataMismatch(ctx, node, others))
   const wanted = `${node} in the quorum, with the data of ${others.join(' and ')}`

@@ -61,8 +61,8 @@ async function findObstacle(
   ])
   const { process, privatePath } = inspection
   const { members = [] } = ctx.file
-  const difference = listsMayDiffer ? undefined : describeSettingsDifference(inspection, members)
-  if (difference !== undefined) return `${difference}, so undo that edit or renew the cluster file`
+  const settingsDifference = listsMayDiffer ? undefined : describeSettingsDifference(inspection, members)
+  if (settingsDifference !== undefined) return `${settingsDifference}, so undo that edit or renew the cluster file`
   if (privatePath !== undefined) return describePrivatePath(privatePath)
   if (badFolder !== undefined) return badFolder
   const freeKib = disks[0]?.freeKib ?? 0
@@ -73,14 +73,14 @@ async function findObstacle(
       findWhyZookeeperCannotBeStopped(member, process) ??
       (unit === undefined ? undefined : findBoundUnitsProblem(host, unit))
     )
-  const isClosed = await fetchZookeeperState(ctx, node).then(
+  const isPortClosed = await fetchZookeeperState(ctx, node).then(
     () => false,
     (error: unknown) => {
       if (isConnectionFailure(error)) throw error
       return error instanceof PortClosedError
     },
   )
-  if (!isClosed) return `port ${clientPort} is in use, but not by a ZooKeeper of the user ${runAs}`
+  if (!isPortClosed) return `port ${clientPort} is in use, but not by a ZooKeeper of the user ${runAs}`
   if (unit !== undefined) return (await scriptPasses('systemctl cat "$1"', unit)) ? undefined : `it has no ${unit}`
   if (start !== undefined || (await scriptPasses('test -s "$1"', getMemberStartScriptPath(member)))) return undefined
   return 'ZooKeeper is stopped and has no unit; add to this member in the cluster file:  start: /PATH/zkServer.sh start-foreground'

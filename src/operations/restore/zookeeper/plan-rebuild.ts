@@ -39,15 +39,15 @@ export async function planZookeeperRebuild(
   node: NodeName,
   accepted: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
-  const members = await waitForMembersInSync(ctx)
+  const memberStatuses = await waitForMembersInSync(ctx)
   assertQuorumWithout(ctx, node)
-  const mayBeUnhealthy = isAccepted(accepted, unhealthyMasterAcceptFlagValue)
-  const sourceNodes = findRebuildSources(ctx, node, members, mayBeUnhealthy)
-  const difference = await describeDifference(ctx, node, sourceNodes)
-  const leader = members.find(({ state }) => state === 'leads')?.name
+  const acceptsUnhealthyPeer = isAccepted(accepted, unhealthyMasterAcceptFlagValue)
+  const sourceNodes = findRebuildSources(ctx, node, memberStatuses, acceptsUnhealthyPeer)
+  const disagreementText = await describeDifference(ctx, node, sourceNodes)
+  const leader = memberStatuses.find(({ state }) => state === 'leads')?.name
   const requiredFreeKib = await estimateRequiredKib(ctx, leader)
   const timeouts = getGateTimeouts(ctx.file)
-  const word = getMasterOrMemberNoun(ctx)
+  const memberNoun = getMasterOrMemberNoun(ctx)
   const strategy = getRestoreStrategyForClusterKind(ctx)
   return strategy.planRebuild(ctx, {
     cluster: ctx.file.cluster,
@@ -58,11 +58,11 @@ export async function planZookeeperRebuild(
     timeouts,
     notes: omitFalse<Note>(
       changeNote(
-        `ZooKeeper on ${node} starts with no data and copies everything from the other ${word}s. No backup is needed${difference ? '' : ', and nothing is lost'}.`,
+        `ZooKeeper on ${node} starts with no data and copies everything from the other ${memberNoun}s. No backup is needed${disagreementText ? '' : ', and nothing is lost'}.`,
       ),
-      difference !== undefined && lossNote(`Now ${difference}. What only ${node} has is lost.`),
+      disagreementText !== undefined && lossNote(`Now ${disagreementText}. What only ${node} has is lost.`),
       stopNote(
-        `ZooKeeper keeps running on ${sourceNodes.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${word} may go down.`,
+        `ZooKeeper keeps running on ${sourceNodes.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${memberNoun} may go down.`,
       ),
       `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(timeouts.master.within)}.`,
       ...strategy.describeRestart(ctx, node),
@@ -87,11 +87,11 @@ async function describeDifference(
   node: NodeName,
   peers: readonly NodeName[],
 ): Promise<string | undefined> {
-  const obstacle = await findDataMismatchBlockingRestart(ctx, node, peers, 'rebuild')
-  if (obstacle)
+  const peerMismatch = await findDataMismatchBlockingRestart(ctx, node, peers, 'rebuild')
+  if (peerMismatch)
     throw refusedError(
-      `ZooKeeper on ${node} can't be rebuilt while the others disagree: ${formatDisagreement(obstacle)}.`,
-      suggestDisagreementFix(obstacle, obstacle.leader),
+      `ZooKeeper on ${node} can't be rebuilt while the others disagree: ${formatDisagreement(peerMismatch)}.`,
+      suggestDisagreementFix(peerMismatch, peerMismatch.leader),
     )
   const comparison = await compareMemberCountsAndDigests(ctx, [...peers, node].toSorted(compareNamesNaturally))
   return hasDivergedMembers(comparison) ? formatDisagreement(comparison) : undefined
@@ -115,9 +115,9 @@ const emptyLogKib = 65_536
  * tomorrow.
  */
 async function estimateRequiredKib(ctx: ClusterContext, leader: NodeName | undefined): Promise<number> {
-  const bytes =
+  const snapshotBytes =
     leader === undefined ? 0 : await getRestoreStrategyForClusterKind(ctx).estimateSnapshotBytes(ctx, leader)
-  return 2 ** Math.ceil(Math.log2(emptyLogKib + (2 * bytes) / 1024))
+  return 2 ** Math.ceil(Math.log2(emptyLogKib + (2 * snapshotBytes) / 1024))
 }
 
 /** The command to suggest when a cluster has no quorum. */
@@ -134,31 +134,31 @@ export function findRebuildSources(
   ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>,
   node: NodeName,
   members: readonly ZookeeperMemberStatus[],
-  isAccepted: boolean,
+  acceptsUnhealthyPeer: boolean,
 ): readonly NodeName[] {
   const noun = getMasterOrMemberNoun(ctx)
   const voters = listZookeeperVoters(ctx)
-  const seeLogs = suggest`see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
+  const logsSuggestion = suggest`see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
   const reason = findQuorumProblemWithout(node, members)
   const peers = members.filter(({ name }) => name !== node)
   const healthyPeers = peers.filter(({ state }) => state === 'leads' || state === 'in-sync').map(({ name }) => name)
   if (reason === undefined) return healthyPeers
-  const isDown = members.some(({ name, state }) => name === node && state === 'out')
-  if (!isDown) throw serverNeededError(node, peers, reason, seeLogs)
+  const isNodeDown = members.some(({ name, state }) => name === node && state === 'out')
+  if (!isNodeDown) throw serverNeededError(node, peers, reason, logsSuggestion)
   const hasLeader = peers.some(({ state }) => state === 'leads')
   const servingPeers = peers.filter(({ state }) => state !== 'out').map(({ name }) => name)
   if (!hasLeader || !containsQuorum(voters, servingPeers))
     throw refusedError(
       `ZooKeeper on ${node} can't be rebuilt, because the other ${noun}s have no quorum: ${reason}.`,
-      prefixSuggestion(`start ZooKeeper on another ${noun} first; `, seeLogs),
+      prefixSuggestion(`start ZooKeeper on another ${noun} first; `, logsSuggestion),
       suggest`if its data is lost there, too, restore a backup on all ${noun}s:  ${fullZookeeperRestoreCommand}`,
     )
   if (servingPeers.length > healthyPeers.length)
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt yet: ${reason}.`, 'wait until it has, then try again')
-  if (isAccepted) return healthyPeers
+  if (acceptsUnhealthyPeer) return healthyPeers
   throw refusedError(
     `ZooKeeper is unhealthy on another ${noun}, too: ${reason}.`,
-    prefixSuggestion('start it there first; ', seeLogs),
+    prefixSuggestion('start it there first; ', logsSuggestion),
     suggest`or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptFlagValue} --reason '…'`,
   ).withMissingFlags(toAcceptFlag(unhealthyMasterAcceptFlagValue))
 }
@@ -167,14 +167,14 @@ export function findRebuildSources(
 function serverNeededError(
   node: NodeName,
   peers: readonly ZookeeperMemberStatus[],
-  reason: string,
-  seeLogs: Suggestion,
+  quorumProblem: string,
+  logsSuggestion: Suggestion,
 ) {
   const [downPeer, ...otherDownPeers] = peers.filter(({ state }) => state === 'out')
   return refusedError(
-    `ZooKeeper on ${node} is needed now: ${reason}.`,
+    `ZooKeeper on ${node} is needed now: ${quorumProblem}.`,
     downPeer && otherDownPeers.length === 0
       ? suggest`did you mean this?  dcosctl restore --only zookeeper --node ${downPeer.name}`
-      : seeLogs,
+      : logsSuggestion,
   )
 }

@@ -35,9 +35,9 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
   const { source, object } = pinFirstBackupObjectOfKind(store.where, backup, 'zookeeper-files', options)
   const target = await getRestoreStrategyForClusterKind(ctx).createTarget(ctx, backup, object.content, options.identity)
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
-  const files = await openZookeeperArchive(plain)
-  const point = await readRestorePointFromLogs(files, options.at, object.content)
-  const verifiedState = await readExactBackupState(files, point, source)
+  const backupFiles = await openZookeeperArchive(plain)
+  const point = await readRestorePointFromLogs(backupFiles, options.at, object.content)
+  const verifiedState = await readExactBackupState(backupFiles, point, source)
   const masters = listMasterNames(ctx)
   const { trees, ...memberFacts } = await readCurrentMemberZnodeTrees(ctx)
   const { leftOut, kib: minKib } = await measureRestoreSnapshot(verifiedState.state)
@@ -46,28 +46,28 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
     members,
     differences: await countTreeRestoreChanges(verifiedState.state, state),
   }))
-  const ephemerals = new Map<string, bigint>()
-  const addEphemeral = (path: string, session: bigint) => {
-    if (!isAtOrBelow(path, dcosctlZnodePath)) ephemerals.set(path, session)
+  const sessionByPath = new Map<string, bigint>()
+  const addEphemeral = (path: string, sessionId: bigint) => {
+    if (!isAtOrBelow(path, dcosctlZnodePath)) sessionByPath.set(path, sessionId)
   }
-  const backedUp = await collectApplicationZnodes(verifiedState.state)
+  const backupAppZnodes = await collectApplicationZnodes(verifiedState.state)
   const liveTrees =
     trees.length > 0
       ? await mapParallel(trees, 1, ({ state }) => collectApplicationZnodes(state, addEphemeral))
-      : await readLiveInstallations(ctx, backedUp)
-  const applications = assessApplications(
-    { backup: backedUp, liveTrees, root: '/', mode: 'whole' },
+      : await readLiveInstallations(ctx, backupAppZnodes)
+  const appAssessment = assessApplications(
+    { backup: backupAppZnodes, liveTrees, root: '/', mode: 'whole' },
     await loadApplicationOptions(ctx, backup.started, options.forApplications),
     options.acceptedRisks ?? [],
   )
-  const edits = (await target.editTree?.(verifiedState.state, applications.edits)) ?? applications.edits
+  const edits = (await target.editTree?.(verifiedState.state, appAssessment.edits)) ?? appAssessment.edits
   const timeouts = getGateTimeouts(ctx.file)
   const plan = target.runbook({
     cluster: ctx.file.cluster,
     masters,
     minKib,
-    accepted: [...options.accepted, ...applications.accepted],
-    stoppedApps: applications.stoppedApps,
+    accepted: [...options.accepted, ...appAssessment.accepted],
+    stoppedApps: appAssessment.stoppedApps,
     timeouts,
     sample: await pickZnodeSample(verifiedState.state, new Set(edits?.leaveOut)),
     action: {
@@ -85,14 +85,14 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
       leftOut,
       marks,
       node: getMasterOrMemberNoun(ctx),
-      sessions: formatSessions(ephemerals),
+      sessions: formatSessions(sessionByPath),
       consequences: target.notes,
       changes,
       ...memberFacts,
       backAfterSeconds: timeouts.master.within,
     }),
   })
-  return addApplicationNotes(plan, applications)
+  return addApplicationNotes(plan, appAssessment)
 }
 
 /**

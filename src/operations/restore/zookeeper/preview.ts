@@ -32,15 +32,15 @@ export interface ZookeeperRestorePreviewInput {
   readonly backAfterSeconds: number
 }
 
-export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): readonly Note[] {
-  const { leftOut, changes, disagreement, unread, node, consequences, backAfterSeconds: backAfter } = preview
-  const { zxid, time } = preview.point
-  const age =
+export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInput): readonly Note[] {
+  const { leftOut, changes, disagreement, unread, node, consequences, backAfterSeconds: restartSeconds } = previewInput
+  const { zxid, time } = previewInput.point
+  const ageText =
     time === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
   const timeText = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
   return omitFalse<Note>(
     lossNote(
-      `This restores the state at ${formatHex(zxid)}${timeText}${age}. Everything written to ZooKeeper since then is lost.`,
+      `This restores the state at ${formatHex(zxid)}${timeText}${ageText}. Everything written to ZooKeeper since then is lost.`,
     ),
     changeNote(
       `Restored: ${leftOut.kept} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.ephemerals} ephemeral znodes, because their sessions are gone.`,
@@ -52,12 +52,12 @@ export function previewZookeeperRestore(preview: ZookeeperRestorePreviewInput): 
         changes.length > 1 || unread || disagreement ? ` on ${formatFullList(members)}` : '',
       ),
     ),
-    ...describeLostZnodeTypes(preview),
+    ...describeLostZnodeTypes(previewInput),
     stopNote(
-      `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${formatDuration(backAfter)}.`,
+      `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${formatDuration(restartSeconds)}.`,
     ),
     ...consequences,
-    Boolean(preview.sessions) && `Sessions with ephemeral znodes now: ${preview.sessions}.`,
+    Boolean(previewInput.sessions) && `Sessions with ephemeral znodes now: ${previewInput.sessions}.`,
     unread !== undefined &&
       (changes.length === 0
         ? `ZooKeeper can't be read now (${unread.reason}), so the differences are unknown.`
@@ -79,9 +79,9 @@ function describeChanges({ created, set, deleted }: TreeRestoreChanges, location
         ? changeNote(`Compared with now${locationText}: the data and ACLs are the same.`)
         : changeNote('The data and ACLs are the same as now: nothing would change.'),
     ]
-  const mark = set.count + deleted.count > 0 ? lossNote : changeNote
+  const toNote = set.count + deleted.count > 0 ? lossNote : changeNote
   return [
-    mark(
+    toNote(
       `Compared with now${locationText}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(set, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
     ),
   ]
@@ -125,18 +125,18 @@ function add(tally: PathCountWithExamples, path: string): void {
   if (tally.examples.length < maxExamplePaths) tally.examples.push(path)
 }
 
-const isRestored = (key: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(key)
+const isRestored = (znodeKey: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(znodeKey)
 
-export async function countTreeRestoreChanges(backup: DataTree, liveTree: DataTree): Promise<TreeRestoreChanges> {
+export async function countTreeRestoreChanges(backupTree: DataTree, liveTree: DataTree): Promise<TreeRestoreChanges> {
   const changes = { created: emptyCount(), set: emptyCount(), deleted: emptyCount() }
   // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
-  for await (const { path, change, before, after } of diffDataTrees(liveTree, backup, isRestored)) {
-    const isNow = before?.isEphemeral === false
-    const isThen = after?.isEphemeral === false
-    if (isNow && isThen) {
+  for await (const { path, change, before, after } of diffDataTrees(liveTree, backupTree, isRestored)) {
+    const existsNow = before?.isEphemeral === false
+    const existsInBackup = after?.isEphemeral === false
+    if (existsNow && existsInBackup) {
       if (change !== 'stat') add(changes.set, path)
-    } else if (isNow || isThen) {
-      add(isThen ? changes.created : changes.deleted, path)
+    } else if (existsNow || existsInBackup) {
+      add(existsInBackup ? changes.created : changes.deleted, path)
     }
   }
   return changes

@@ -25,15 +25,15 @@ export interface RestorePoint {
  */
 export async function readRestorePointFromLogs(
   files: ZookeeperDataFiles,
-  target: RestoreOptions['at'],
-  content: ObjectContentOfKind<'zookeeper-files'>,
+  requestedPoint: RestoreOptions['at'],
+  archiveMetadata: ObjectContentOfKind<'zookeeper-files'>,
 ): Promise<RestorePoint> {
-  const moments = await readTransactionTimeline(files, {
-    fuzzEnd: BigInt(content.fuzzEnd),
-    upTo: target && 'zxid' in target ? target.zxid : undefined,
-    timeMs: target && 'time' in target ? target.time.getTime() : undefined,
+  const timeline = await readTransactionTimeline(files, {
+    fuzzEnd: BigInt(archiveMetadata.fuzzEnd),
+    upTo: requestedPoint && 'zxid' in requestedPoint ? requestedPoint.zxid : undefined,
+    timeMs: requestedPoint && 'time' in requestedPoint ? requestedPoint.time.getTime() : undefined,
   })
-  return chooseRestorePointInTimeline(target, content, moments)
+  return chooseRestorePointInTimeline(requestedPoint, archiveMetadata, timeline)
 }
 
 /**
@@ -41,41 +41,41 @@ export async function readRestorePointFromLogs(
  * @throws DcosctlError REFUSED naming the possible range, or both states if a clock was set back
  */
 export function chooseRestorePointInTimeline(
-  target: RestoreOptions['at'],
+  requestedPoint: RestoreOptions['at'],
   { exactAt, fuzzEnd }: Pick<ObjectContentOfKind<'zookeeper-files'>, 'exactAt' | 'fuzzEnd'>,
   moments: TransactionTimeline,
 ): RestorePoint {
   const end = BigInt(exactAt)
   const fuzzEndZxid = BigInt(fuzzEnd)
-  if (target === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: fuzzEndZxid }
-  const zxid = 'zxid' in target ? moments.targetPoint.zxid : findZxidAtTime(target.time, moments)
-  const wantedZxid = 'zxid' in target ? target.zxid : zxid
+  if (requestedPoint === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: fuzzEndZxid }
+  const zxid = 'zxid' in requestedPoint ? moments.targetPoint.zxid : findZxidAtTime(requestedPoint.time, moments)
+  const wantedZxid = 'zxid' in requestedPoint ? requestedPoint.zxid : zxid
   if (zxid < moments.earliest || wantedZxid > end)
-    throw refusedError(`${formatRequestedPoint(target)} is not in this backup: ${describeRange(end, moments)}.`)
-  const isAsked = 'zxid' in target
+    throw refusedError(`${formatRequestedPoint(requestedPoint)} is not in this backup: ${describeRange(end, moments)}.`)
+  const isZxidTarget = 'zxid' in requestedPoint
   return {
     zxid,
-    time: isAsked ? moments.targetPoint.time : target.time.getTime(),
+    time: isZxidTarget ? moments.targetPoint.time : requestedPoint.time.getTime(),
     fuzzEnd: zxid >= fuzzEndZxid ? fuzzEndZxid : undefined,
   }
 }
 
-function findZxidAtTime(time: Date, { candidates: [strict, loose], lastTime }: TransactionTimeline): bigint {
+function findZxidAtTime(time: Date, { candidates: [strictZxid, looseZxid], lastTime }: TransactionTimeline): bigint {
   if (lastTime !== undefined && time.getTime() > lastTime + 3_600_000)
     throw refusedError(`${time.toISOString()} is more than an hour after the last change in the backup.`)
-  if (strict === loose) return strict
+  if (strictZxid === looseZxid) return strictZxid
   throw refusedError(
-    `A leader's clock was set back around ${time.toISOString()}, so this time may mean ${formatHex(strict)} or ${formatHex(loose)}.`,
-    suggest`say which:  --at ${formatHex(strict)}`,
-    suggest`or:  --at ${formatHex(loose)}`,
+    `A leader's clock was set back around ${time.toISOString()}, so this time may mean ${formatHex(strictZxid)} or ${formatHex(looseZxid)}.`,
+    suggest`say which:  --at ${formatHex(strictZxid)}`,
+    suggest`or:  --at ${formatHex(looseZxid)}`,
   )
 }
 
 const formatRequestedPoint = (point: NonNullable<RestoreOptions['at']>): string =>
   'zxid' in point ? formatHex(point.zxid) : point.time.toISOString()
 
-function describeRange(end: bigint, { earliest, earliestTime, lastTime }: TransactionTimeline): string {
-  const formatPoint = (zxid: bigint, time: number | undefined) =>
-    `${formatHex(zxid)}${time === undefined ? '' : ` (${new Date(time).toISOString()})`}`
-  return `its states go from ${formatPoint(earliest, earliestTime)} to ${formatPoint(end, lastTime)}`
+function describeRange(endZxid: bigint, { earliest, earliestTime, lastTime }: TransactionTimeline): string {
+  const formatPoint = (zxid: bigint, timeMs: number | undefined) =>
+    `${formatHex(zxid)}${timeMs === undefined ? '' : ` (${new Date(timeMs).toISOString()})`}`
+  return `its states go from ${formatPoint(earliest, earliestTime)} to ${formatPoint(endZxid, lastTime)}`
 }

@@ -9,21 +9,21 @@ import { isAtOrBelowAny } from '../../../formats/zookeeper/znode-path.ts'
 const maxSampleSize = 20
 
 export async function pickZnodeSample(
-  state: DataTree,
-  leaveOut: ReadonlySet<string> = new Set(),
+  tree: DataTree,
+  excludedPaths: ReadonlySet<string> = new Set(),
 ): Promise<readonly { readonly path: string; readonly czxid: string }[]> {
-  const stride = Math.max(1, Math.floor(state.totals.znodes / maxSampleSize))
-  const znodes: { readonly path: string; readonly czxid: string }[] = []
-  let index = 0
-  for await (const batch of state.parentsFirst()) {
-    for (const [key, { ephemeralOwner, czxid }] of batch) {
-      const counts =
-        getClientVisibleOwner(ephemeralOwner, state.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(key)
+  const stride = Math.max(1, Math.floor(tree.totals.znodes / maxSampleSize))
+  const sampledZnodes: { readonly path: string; readonly czxid: string }[] = []
+  let eligibleCount = 0
+  for await (const batch of tree.parentsFirst()) {
+    for (const [znodeKey, { ephemeralOwner, czxid }] of batch) {
+      const isEligible =
+        getClientVisibleOwner(ephemeralOwner, tree.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(znodeKey)
       // Skip paths that aren't printable ASCII: a client can't request them as they are written.
-      if (!counts || isAtOrBelowAny(key, leaveOut) || !/^[\x20-\x7e]+$/.test(key)) continue
-      if (index++ % stride === 0 && znodes.length < maxSampleSize)
-        znodes.push({ path: znodeKeyToPath(key), czxid: formatHex(czxid) })
+      if (!isEligible || isAtOrBelowAny(znodeKey, excludedPaths) || !/^[\x20-\x7e]+$/.test(znodeKey)) continue
+      if (eligibleCount++ % stride === 0 && sampledZnodes.length < maxSampleSize)
+        sampledZnodes.push({ path: znodeKeyToPath(znodeKey), czxid: formatHex(czxid) })
     }
   }
-  return znodes
+  return sampledZnodes
 }

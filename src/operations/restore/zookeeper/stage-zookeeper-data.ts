@@ -45,15 +45,15 @@ export const stageRestoredZookeeperDataHandler: ActionHandler<'lay-zookeeper-ima
   async perform(action, ctx, stepContext) {
     const { source, at, fuzzEnd } = action
     const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
-    const inspected = await rebuildAndVerifyZookeeperTree(await openZookeeperArchive(plain), {
+    const rebuilt = await rebuildAndVerifyZookeeperTree(await openZookeeperArchive(plain), {
       upTo: BigInt(at),
       fuzzEnd: fuzzEnd === null ? undefined : BigInt(fuzzEnd),
     })
-    if (inspected.claim !== 'exact') {
-      const reason = inspected.claim === 'none' ? inspected.reason : `only the state at ${formatHex(inspected.zxid)} is`
+    if (rebuilt.claim !== 'exact') {
+      const reason = rebuilt.claim === 'none' ? rebuilt.reason : `only the state at ${formatHex(rebuilt.zxid)} is`
       throw new OperationError(`the state at ${at} can't be proven from ${source.backup}: ${reason}`)
     }
-    return stageZookeeperTree(ctx, { ...action, ...identifyImage(action) }, inspected, stepContext)
+    return stageZookeeperTree(ctx, { ...action, ...identifyImage(action) }, rebuilt, stepContext)
   },
 }
 
@@ -93,11 +93,11 @@ const identifyImage = ({ masters, source, at }: ActionOf<'lay-zookeeper-image'>)
  */
 async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bigint> {
   const host = await ctx.hosts.host(node)
-  const server = getZookeeperServerSettings(ctx, node)
-  const variables = { snapshots: `${server.dataDir}/version-2`, logs: `${server.dataLogDir}/version-2` }
+  const serverSettings = getZookeeperServerSettings(ctx, node)
+  const variables = { snapshots: `${serverSettings.dataDir}/version-2`, logs: `${serverSettings.dataLogDir}/version-2` }
   const { exit, stdout, stderr } = await host.run(readHighestEpochScript, {
     purpose: 'reading its epochs',
-    runAs: server,
+    runAs: serverSettings,
     variables,
     timeoutMs: 30_000,
   })
@@ -108,14 +108,14 @@ async function readHighestEpoch(ctx: ClusterContext, node: NodeName): Promise<bi
   throw new OperationError(`ZooKeeper's files of ${node} are named after epoch ${epoch}, which no ensemble reaches`)
 }
 
-async function* imageFiles(state: DataTree, options: RestoreSnapshotOptions): AsyncGenerator<FileToStage> {
+async function* imageFiles(tree: DataTree, options: RestoreSnapshotOptions): AsyncGenerator<FileToStage> {
   const { epoch } = options
   yield {
     path: `snapshot/${getRestoreSnapshotFileName(epoch)}`,
-    bytes: encodeRestoreSnapshot(state, options),
+    bytes: encodeRestoreSnapshot(tree, options),
   }
   // Write the epoch files too: a server whose newest zxid has a later epoch doesn't start (apache/zookeeper
   // QuorumPeer).
-  for (const name of ['acceptedEpoch', 'currentEpoch'])
-    yield { path: `snapshot/${name}`, bytes: bytesToStream(Buffer.from(String(epoch))) }
+  for (const epochFileName of ['acceptedEpoch', 'currentEpoch'])
+    yield { path: `snapshot/${epochFileName}`, bytes: bytesToStream(Buffer.from(String(epoch))) }
 }

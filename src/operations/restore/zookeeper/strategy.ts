@@ -9,9 +9,9 @@ import { ensembleRestoreStrategy } from './ensemble-target.ts'
 import type { ClusterKindRestoreStrategy } from './target.ts'
 
 /** Without a shell, no file of a server is replaced. */
-const createConnectionStringStrategy = (cluster: string): ClusterKindRestoreStrategy => {
-  const refuse = (): never => {
-    throw shellRequiredError(cluster, "Replacing a server's files")
+const createConnectionStringStrategy = (clusterName: string): ClusterKindRestoreStrategy => {
+  const throwShellRequired = (): never => {
+    throw shellRequiredError(clusterName, "Replacing a server's files")
   }
   return {
     exampleScope: 'path:/',
@@ -20,11 +20,11 @@ const createConnectionStringStrategy = (cluster: string): ClusterKindRestoreStra
       path: planPathRestoreBelowChroot,
       zookeeper: planRestoreIntoEmptyEnsemble,
     },
-    createTarget: refuse,
-    estimateSnapshotBytes: refuse,
-    describeRestart: refuse,
-    planRebuild: refuse,
-    findRejoinProblem: refuse,
+    createTarget: throwShellRequired,
+    estimateSnapshotBytes: throwShellRequired,
+    describeRestart: throwShellRequired,
+    planRebuild: throwShellRequired,
+    findRejoinProblem: throwShellRequired,
   }
 }
 

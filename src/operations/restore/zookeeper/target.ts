@@ -39,9 +39,9 @@ export interface ClusterKindRestoreStrategy {
    */
   createTarget(
     ctx: ClusterContext,
-    backup: Manifest,
-    files: ObjectContentOfKind<'zookeeper-files'>,
-    identity: string | undefined,
+    manifest: Manifest,
+    filesMetadata: ObjectContentOfKind<'zookeeper-files'>,
+    clusterIdentity: string | undefined,
   ): Promise<RestoreNotesAndPlanBuilder>
   estimateSnapshotBytes(ctx: ClusterContext, leader: NodeName): Promise<number>
   /** Returns notes on how the node's server is started again after a rebuild. */

@@ -59,7 +59,7 @@ export async function listPreparedBundles(ctx: ClusterContext): Promise<readonly
   if (!bootstrapHostPathSchema.safeParse(ctx.file.bootstrap?.genconf).success) return []
   const genconf = getGenconfPath(ctx)
   return parseKeyValues(await runOnBootstrapHost(ctx, listBundlesScript, { genconf }))
-    .said.filter(([name, url]) => runNameSchema.safeParse(name).success && webUrlSchema.safeParse(url).success)
+    .said.filter(([runName, url]) => runNameSchema.safeParse(runName).success && webUrlSchema.safeParse(url).success)
     .map(([name, url]) => ({ genconf, name, url }))
     .toReversed()
 }

@@ -32,37 +32,37 @@ export function compareSettings(
   accept: RiskAcceptanceChecker,
 ): ComparedSettings {
   const parseErrors: string[] = []
-  const tryParse = (bytes: Buffer, name: string) => {
+  const tryParseSettings = (configBytes: Buffer, configLabel: string) => {
     try {
-      return parseDcosSettings(bytes)
+      return parseDcosSettings(configBytes)
     } catch (error) {
       if (!(error instanceof OperationError)) throw error
-      parseErrors.push(`${name} can't be read: ${error.message}.`)
+      parseErrors.push(`${configLabel} can't be read: ${error.message}.`)
       return undefined
     }
   }
-  const settings = tryParse(newConfig.bytes, newConfig.path)
-  const liveSettings = tryParse(Buffer.from(liveConfig.text), `The configuration on ${liveConfig.master}`)
+  const settings = tryParseSettings(newConfig.bytes, newConfig.path)
+  const liveSettings = tryParseSettings(Buffer.from(liveConfig.text), `The configuration on ${liveConfig.master}`)
   if (settings && !webUrlSchema.safeParse(settings.get('bootstrap_url')).success)
     throw refusedError(`bootstrap_url in ${newConfig.path} must be an http or https URL: nodes download from it.`)
-  const showRunning = shell`dcosctl node exec ${liveConfig.master} -- cat ${installedConfigYamlPath}`
+  const showConfigCommand = shell`dcosctl node exec ${liveConfig.master} -- cat ${installedConfigYamlPath}`
   if (!settings || !liveSettings) {
     const doubt = [...parseErrors, 'So dcosctl has not checked which settings change.'].join(' ')
     const alternatives = [
       ...(settings ? [] : ['correct the file, then try again']),
-      suggest`compare by hand:  ${showRunning}`,
+      suggest`compare by hand:  ${showConfigCommand}`,
     ]
-    const risk = accept('uncompared-config', doubt, ...alternatives)
-    return { settings: settings ?? liveSettings ?? new Map(), changedKeys: [], doubts: [doubt], risks: [risk] }
+    const acceptedRisk = accept('uncompared-config', doubt, ...alternatives)
+    return { settings: settings ?? liveSettings ?? new Map(), changedKeys: [], doubts: [doubt], risks: [acceptedRisk] }
   }
   const changedKeys = listChangedSettings(liveSettings, settings)
-  const risks = changedKeys.flatMap(key => {
-    const danger = explainUnsafeSettingChange(key)
-    if (danger === undefined) return []
+  const risks = changedKeys.flatMap(changedKey => {
+    const unsafeReason = explainUnsafeSettingChange(changedKey)
+    if (unsafeReason === undefined) return []
     return accept(
-      `changed-${key}`,
-      `config.yaml changes ${key}: ${danger}.`,
-      suggest`see what runs now:  ${showRunning}`,
+      `changed-${changedKey}`,
+      `config.yaml changes ${changedKey}: ${unsafeReason}.`,
+      suggest`see what runs now:  ${showConfigCommand}`,
     )
   })
   return { settings, changedKeys, doubts: [], risks }
@@ -77,38 +77,38 @@ interface ComparedScripts {
 export async function compareNodeDetectScriptsWithGenconf(
   ctx: ClusterContext,
   master: NodeName,
-  genconf: string,
+  genconfPath: string,
   settings: DcosSettings,
 ): Promise<ComparedScripts> {
   const allScripts = listDetectScripts(settings).map(script => ({
     ...script,
-    file: `${genconf}${script.source.slice('genconf'.length)}`,
+    file: `${genconfPath}${script.source.slice('genconf'.length)}`,
   }))
-  const scripts = allScripts.filter(
+  const comparableScripts = allScripts.filter(
     ({ source, file }) => source.startsWith('genconf/') && bootstrapHostPathSchema.safeParse(file).success,
   )
   const hashOn = async (node: NodeName, args: readonly string[]) => {
-    const options = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }
-    const { value } = parseKeyValues(await runAsRootOnNode(ctx, node, printScriptHashesScript, options))
+    const runOptions = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }
+    const { value } = parseKeyValues(await runAsRootOnNode(ctx, node, printScriptHashesScript, runOptions))
     return args.map((_, index) => value(String(index)))
   }
-  const programs = scripts.map(({ program }) => program)
-  const files = scripts.map(({ file }) => file)
-  const [newHashes, liveHashes] = await Promise.all([hashOn(bootstrapHostName, files), hashOn(master, programs)])
-  const changes = scripts.flatMap((script, index) => {
+  const installedPaths = comparableScripts.map(({ program }) => program)
+  const files = comparableScripts.map(({ file }) => file)
+  const [newHashes, liveHashes] = await Promise.all([hashOn(bootstrapHostName, files), hashOn(master, installedPaths)])
+  const changeNotes = comparableScripts.flatMap((script, index) => {
     const isUnused = script.isOptional && !liveHashes[index] && settings.get('fault_domain_enabled') !== true
     if (newHashes[index] === liveHashes[index] || isUnused) return []
-    const change = newHashes[index] ? `differs from ${script.program} on ${master}` : 'is missing'
-    return [`${script.source} ${change}. It decides ${script.subject} of every node.`]
+    const changeText = newHashes[index] ? `differs from ${script.program} on ${master}` : 'is missing'
+    return [`${script.source} ${changeText}. It decides ${script.subject} of every node.`]
   })
   const skippedNotes = allScripts
-    .filter(script => !scripts.includes(script))
+    .filter(script => !comparableScripts.includes(script))
     .map(
       ({ program }) =>
         `The file that config.yaml names for ${program} was not compared: it is not a plain path in genconf.`,
     )
   return {
-    changes: [...changes, ...skippedNotes],
+    changes: [...changeNotes, ...skippedNotes],
     pinnedScripts: files.flatMap((file, index) => {
       const sha256 = newHashes[index]
       return sha256 ? [{ file, sha256 }] : []

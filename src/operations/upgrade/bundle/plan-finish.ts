@@ -17,13 +17,13 @@ import { getGenconfPath, listPreparedBundles, type PreparedBundle, runOnBootstra
  * @throws DcosctlError USAGE or REFUSED
  */
 export async function planUpgradeFinish(ctx: ClusterContext): Promise<DcosPlan> {
-  const genconf = getGenconfPath(ctx)
+  const genconfPath = getGenconfPath(ctx)
   for (const bundle of await listPreparedBundles(ctx)) {
-    const version = await getVersionIfInstalled(ctx, bundle)
-    if (version) return buildFinishUpgradePlan(ctx.file.cluster, bundle, version)
+    const installedVersion = await getVersionIfInstalled(ctx, bundle)
+    if (installedVersion) return buildFinishUpgradePlan(ctx.file.cluster, bundle, installedVersion)
   }
   throw refusedError(
-    `No bundle in ${genconf}-bundles is installed on all masters. New nodes must get what the masters run.`,
+    `No bundle in ${genconfPath}-bundles is installed on all masters. New nodes must get what the masters run.`,
     suggest`upgrade the masters first:  dcosctl upgrade --plan`,
   )
 }
@@ -34,11 +34,11 @@ export async function findBundleToServe(
   { masters, agents }: ClusterFacts,
   { url, from }: PinnedUpgradeScript,
 ): Promise<Pick<UpgradeOptions, 'bundle'>> {
-  const bundle = (await listPreparedBundles(ctx)).find(candidate => scriptPath(candidate.url) === scriptPath(url))
-  const hasWork = [...masters, ...agents].some(({ version }) => version === from)
+  const bundle = (await listPreparedBundles(ctx)).find(prepared => scriptPath(prepared.url) === scriptPath(url))
+  const hasNodesToUpgrade = [...masters, ...agents].some(({ version }) => version === from)
   // Serve the bundle only if nodes still need the upgrade, or the masters run it: rerunning the script of a finished
   // upgrade must not replace a later configuration.
-  return bundle && (hasWork || (await getVersionIfInstalled(ctx, bundle))) ? { bundle } : {}
+  return bundle && (hasNodesToUpgrade || (await getVersionIfInstalled(ctx, bundle))) ? { bundle } : {}
 }
 
 /** Returns the URL's path from `upgrade/` on, which identifies a bundle whichever host name is used. */
@@ -50,8 +50,8 @@ async function getVersionIfInstalled(
   { genconf, url }: PreparedBundle,
 ): Promise<string | undefined> {
   const file = `${genconf}/serve/${scriptPath(url)}`
-  const script = await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file })
-  const packages = hashUpgradeScriptPackageIds(script)
-  const masters = await Promise.all(listMasterNames(ctx).map(name => fetchNodeStatus(ctx, name)))
-  return packages && masters.every(master => master.packages === packages) ? masters[0]?.version : undefined
+  const upgradeScriptText = await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file })
+  const packagesHash = hashUpgradeScriptPackageIds(upgradeScriptText)
+  const statuses = await Promise.all(listMasterNames(ctx).map(masterName => fetchNodeStatus(ctx, masterName)))
+  return packagesHash && statuses.every(status => status.packages === packagesHash) ? statuses[0]?.version : undefined
 }

@@ -43,39 +43,39 @@ export interface UpgradePrepareFlags extends AcceptRiskFlagValues {
 export async function planUpgradePrepare(
   ctx: ClusterContext,
   flags: UpgradePrepareFlags,
-  userName: string,
+  operatorName: string,
 ): Promise<DcosPlan> {
   const { to } = flags
   const genconf = getGenconfPath(ctx)
   const installer = validateBootstrapPath(flags.installer)
-  const accept = createRiskAcceptanceChecker(flags, userName)
+  const requireAccepted = createRiskAcceptanceChecker(flags, operatorName)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
-  const versions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
-  const [from = to, ...otherVersions] = new Set(versions.filter(version => version !== to))
+  const nodeVersions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
+  const [from = to, ...otherVersions] = new Set(nodeVersions.filter(version => version !== to))
   const master = masters.find(({ version }) => version === from) ?? masters.find(({ version }) => version === to)
   if (!master || otherVersions.length > 0)
     throw refusedError(
       `The nodes don't run one version: ${formatShortList([from, ...otherVersions])}.`,
       suggest`see which:  dcosctl check`,
     )
-  const pathRisks = checkUpgradePath(from, to, accept)
+  const pathRisks = checkUpgradePath(from, to, requireAccepted)
 
   const { variant, installerSha256, config } = await inspectBootstrapHost(ctx, genconf, installer)
-  const queryMaster = (script: string) =>
-    runAsRootOnNode(ctx, master.name, script, { purpose: 'reading its installation', timeoutMs: 30_000 })
-  const liveVariant = parseDcosVariant(await queryMaster(`cat /${dcosVersionFile}`))
+  const runOnMaster = (shellScript: string) =>
+    runAsRootOnNode(ctx, master.name, shellScript, { purpose: 'reading its installation', timeoutMs: 30_000 })
+  const liveVariant = parseDcosVariant(await runOnMaster(`cat /${dcosVersionFile}`))
   if (liveVariant && variant && liveVariant !== variant)
     throw refusedError(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${liveVariant} DC/OS.`)
 
-  const liveConfig = await queryMaster(readInstalledConfigYamlScript)
-  const comparison = compareSettings(
+  const liveConfig = await runOnMaster(readInstalledConfigYamlScript)
+  const settingsComparison = compareSettings(
     { path: `${genconf}/config.yaml`, bytes: config },
     { master: master.name, text: liveConfig },
-    accept,
+    requireAccepted,
   )
-  const { settings, changedKeys } = comparison
-  const scripts = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconf, settings)
-  const hosts = await checkHosts(ctx, to, settings, accept)
+  const { settings, changedKeys } = settingsComparison
+  const scriptComparison = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconf, settings)
+  const hostFindings = await checkHosts(ctx, to, settings, requireAccepted)
 
   return buildPrepareBundlePlan({
     cluster,
@@ -85,14 +85,14 @@ export async function planUpgradePrepare(
       installer,
       installerSha256,
       configSha256: sha256Hex(config),
-      scripts: scripts.pinnedScripts,
+      scripts: scriptComparison.pinnedScripts,
       from,
       to,
     },
     keepAs: `config-${master.version}-${sha256Hex(liveConfig).slice(0, 8)}.yaml`,
     changedKeys,
-    doubts: [...comparison.doubts, ...scripts.changes, ...hosts.doubts],
-    accepted: [...pathRisks, ...comparison.risks, ...hosts.risks],
+    doubts: [...settingsComparison.doubts, ...scriptComparison.changes, ...hostFindings.doubts],
+    accepted: [...pathRisks, ...settingsComparison.risks, ...hostFindings.risks],
   })
 }
 
@@ -126,22 +126,22 @@ async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSetting
     checksSpace: ctx.file.checks.limits[freeDiskSpaceLimit.id] !== 0,
   }
   const nodes = [...listMasterNames(ctx), ...agents.map(({ name }) => name).toSorted(compareNamesNaturally)]
-  const results = await mapParallel(nodes, maxParallelNodes, node =>
+  const nodeResults = await mapParallel(nodes, maxParallelNodes, node =>
     fetchHostFacts(ctx, node).then(
-      host => ({ node, obstacles: findHostUpgradeBlockers(host, wants), doubts: findHostUpgradeWarnings(host, to) }),
+      facts => ({ node, obstacles: findHostUpgradeBlockers(facts, wants), doubts: findHostUpgradeWarnings(facts, to) }),
       (error: unknown) => ({ node, obstacles: [`can't be checked: ${errorMessage(error)}`], doubts: [] }),
     ),
   )
-  const sentences = (kind: 'obstacles' | 'doubts') => {
-    const findings = results.flatMap(result => result[kind].map(text => ({ text, node: result.node })))
+  const describeFindings = (findingKind: 'obstacles' | 'doubts') => {
+    const findings = nodeResults.flatMap(result => result[findingKind].map(text => ({ text, node: result.node })))
     return [...Map.groupBy(findings, ({ text }) => text)].map(
-      ([text, group]) => `${formatShortList(group.map(({ node }) => node))}: ${text}.`,
+      ([findingText, sameFindings]) => `${formatShortList(sameFindings.map(({ node }) => node))}: ${findingText}.`,
     )
   }
-  const obstacles = sentences('obstacles')
+  const obstacles = describeFindings('obstacles')
   const refusal = [`Not all nodes are ready for DC/OS ${to}.`, ...obstacles].join(' ')
   return {
     risks: obstacles.length > 0 ? [accept('unfit-hosts', refusal, suggest`see what to do:  dcosctl check --all`)] : [],
-    doubts: [...obstacles, ...sentences('doubts'), ...(rest ? [`Hosts: ${rest}.`] : [])],
+    doubts: [...obstacles, ...describeFindings('doubts'), ...(rest ? [`Hosts: ${rest}.`] : [])],
   }
 }

@@ -43,13 +43,13 @@ export const saveRunningConfigHandler: ActionHandler<'keep-config'> = {
       : 'absent',
 
   async perform({ master, genconf, name }, ctx) {
-    const text = await runAsRootOnNode(ctx, master, readInstalledConfigYamlScript, {
+    const configText = await runAsRootOnNode(ctx, master, readInstalledConfigYamlScript, {
       purpose: 'reading its configuration',
       timeoutMs: 30_000,
     })
     await runOnBootstrapHost(ctx, refuseWritableScript, { genconf, target: genconf })
-    const host = await ctx.hosts.host(bootstrapHostName)
-    await host.put(`${genconf}/${name}`, Buffer.from(text), { runAs: 'root', mode: 0o600 })
+    const bootstrapHost = await ctx.hosts.host(bootstrapHostName)
+    await bootstrapHost.put(`${genconf}/${name}`, Buffer.from(configText), { runAs: 'root', mode: 0o600 })
     return `${genconf}/${name}`
   },
 }
@@ -71,26 +71,26 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
       run: stepContext.run,
       caProgram: bootstrapCaProgram,
     })
-    const outcome = await runOrReattachNodeScript(
+    const installerOutcome = await runOrReattachNodeScript(
       ctx,
       { node: bootstrapHostName, script, label: 'installer' },
       stepContext,
     )
-    const problems = outcome.tail.flatMap(line => /^problem: (.*?)\.?$/.exec(line)?.[1] ?? [])
+    const problems = installerOutcome.tail.flatMap(outputLine => /^problem: (.*?)\.?$/.exec(outputLine)?.[1] ?? [])
     if (problems.length > 0) throw refusedError(problems.join('; '), 'correct that on the bootstrap host')
-    const url = (await listPreparedBundles(ctx)).find(({ name }) => name === stepContext.run)?.url
-    if (!url)
+    const scriptUrl = (await listPreparedBundles(ctx)).find(({ name }) => name === stepContext.run)?.url
+    if (!scriptUrl)
       throw new OperationError(
-        `${describeScriptFailure('script', outcome)}, and left no bundle.${formatLastScriptOutput(outcome)}`,
+        `${describeScriptFailure('script', installerOutcome)}, and left no bundle.${formatLastScriptOutput(installerOutcome)}`,
       )
 
     const suggestion = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
-    const text = await fetchScriptViaNode(await ctx.hosts.host(master), url).catch((error: unknown) => {
+    const scriptText = await fetchScriptViaNode(await ctx.hosts.host(master), scriptUrl).catch((error: unknown) => {
       throw error instanceof OperationError ? new OperationError(`${master} ${error.message}. ${suggestion}`) : error
     })
-    const versions = parseUpgradeScriptVersions(text)
-    if (versions?.from === from && versions.to === to) return url
-    throw new OperationError(`${url} is not a script that upgrades from ${from} to ${to}. ${suggestion}`)
+    const scriptVersions = parseUpgradeScriptVersions(scriptText)
+    if (scriptVersions?.from === from && scriptVersions.to === to) return scriptUrl
+    throw new OperationError(`${scriptUrl} is not a script that upgrades from ${from} to ${to}. ${suggestion}`)
   },
 }
 

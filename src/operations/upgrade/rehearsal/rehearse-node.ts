@@ -25,8 +25,8 @@ export const reconnectedMarkerFile = 'reconnected'
 
 const rehearseScript = readScript(import.meta, '../scripts/rehearse.sh')
 
-export const buildRehearsalScript = (script: PinnedUpgradeScript, packages = packagesFolder): string =>
-  withVariables(rehearseScript, { ...getDownloadVariables(script), marker: reconnectedMarkerFile, packages })
+export const buildRehearsalScript = (upgradeScript: PinnedUpgradeScript, packages = packagesFolder): string =>
+  withVariables(rehearseScript, { ...getDownloadVariables(upgradeScript), marker: reconnectedMarkerFile, packages })
 
 export const rehearseNodeHandler: ActionHandler<'rehearse-node'> = {
   /** A rehearsal leaves no trace on the node, so it can never be found already done. */
@@ -36,17 +36,17 @@ export const rehearseNodeHandler: ActionHandler<'rehearse-node'> = {
     const { node, script } = action
     const { version = 'an unknown version' } = await fetchNodeStatus(ctx, node)
     const problems: string[] = []
-    const note = (error: unknown): undefined => void problems.push(errorMessage(error))
+    const recordProblem = (error: unknown): undefined => void problems.push(errorMessage(error))
     if (version !== script.from && version !== script.to)
       problems.push(`it runs ${version}, and the script upgrades from ${script.from}`)
-    const evidence = await runAcrossReconnect(action, ctx, stepContext).catch(note)
+    const rehearsalOutput = await runAcrossReconnect(action, ctx, stepContext).catch(recordProblem)
     const host = await ctx.hosts.host(node)
     // Don't report a cleanup error after a failure: it usually has the same cause.
     await removeNodeStep(host, getNodeStepName(ctx, node, stepContext)).catch(
-      error => evidence !== undefined && note(error),
+      error => rehearsalOutput !== undefined && recordProblem(error),
     )
-    if (evidence === undefined || problems.length > 0) throw new OperationError(problems.join('; '))
-    return evidence
+    if (rehearsalOutput === undefined || problems.length > 0) throw new OperationError(problems.join('; '))
+    return rehearsalOutput
   },
 }
 
@@ -85,6 +85,6 @@ async function runAcrossReconnect(
  * is gone.
  */
 async function removeKilledRehearsal(host: Host): Promise<void> {
-  const step = await findRunningStep(host)
-  if (step && isRehearsalStep(step.part)) await removeNodeStep(host, step)
+  const runningStep = await findRunningStep(host)
+  if (runningStep && isRehearsalStep(runningStep.part)) await removeNodeStep(host, runningStep)
 }

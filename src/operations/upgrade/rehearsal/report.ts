@@ -19,13 +19,13 @@ interface Problem {
   readonly remedy: Suggestion | null
 }
 
-function findProblems(state: RunState): readonly Problem[] {
-  return state.plan.stages
+function findProblems(runState: RunState): readonly Problem[] {
+  return runState.plan.stages
     .flatMap(({ parts }) => parts)
-    .flatMap(part =>
-      part.kind === 'rolling'
-        ? part.lanes.flatMap(({ node, parts }) => collectProblems(parts, node, state))
-        : collectProblems([part], null, state),
+    .flatMap(planPart =>
+      planPart.kind === 'rolling'
+        ? planPart.lanes.flatMap(({ node, parts }) => collectProblems(parts, node, runState))
+        : collectProblems([planPart], null, runState),
     )
 }
 
@@ -37,8 +37,8 @@ function collectProblems(
   const problems: Problem[] = []
   visitParts(parts, {
     step({ id: part }) {
-      const step = steps.get(part)
-      if (step?.is === 'failed') problems.push({ part, node, says: step.error, remedy: null })
+      const stepState = steps.get(part)
+      if (stepState?.is === 'failed') problems.push({ part, node, says: stepState.error, remedy: null })
     },
     gate({ id: part, title }) {
       const { is, verdict } = gates.get(part) ?? {}
@@ -58,11 +58,11 @@ function collectProblems(
 
 /** Formats the problems, merging the same problem on many nodes into one line. */
 function formatProblems(problems: readonly Problem[]): readonly string[] {
-  const withoutNode = ({ node, says }: Problem) =>
+  const maskNodeName = ({ node, says }: Problem) =>
     node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, word => (word === node ? 'NODE' : word)) : says
-  return [...Map.groupBy(problems, withoutNode)].map(([genericText, group]) => {
-    const nodes = group.flatMap(({ node }) => node ?? [])
-    const message = group.length === 1 ? (group[0]?.says ?? genericText) : genericText
+  return [...Map.groupBy(problems, maskNodeName)].map(([genericText, sameProblems]) => {
+    const nodes = sameProblems.flatMap(({ node }) => node ?? [])
+    const message = sameProblems.length === 1 ? (sameProblems[0]?.says ?? genericText) : genericText
     return nodes.length === 0 ? message : `${formatShortList(collapseNameRanges(nodes))}: ${message}`
   })
 }
@@ -74,14 +74,14 @@ export interface RehearsalResult {
 }
 
 /** Builds the report of a rehearsal that has run all its steps and gates. */
-export function reportRehearsal(state: RunState): CommandReport<RehearsalResult> {
-  const { run, plan } = state
-  const problems = findProblems(state)
+export function reportRehearsal(runState: RunState): CommandReport<RehearsalResult> {
+  const { run, plan } = runState
+  const problems = findProblems(runState)
   const notes = plan.notes.flatMap(note => wrapText(note, defaultWrapColumns))
-  if (state.status.is === 'finished') {
-    const text = `The rehearsal found no problem on ${formatCount(state.steps.size, 'node')}. Run ${run}.`
+  if (runState.status.is === 'finished') {
+    const successText = `The rehearsal found no problem on ${formatCount(runState.steps.size, 'node')}. Run ${run}.`
     return {
-      text: [...wrapText(text, defaultWrapColumns), ...notes].join('\n'),
+      text: [...wrapText(successText, defaultWrapColumns), ...notes].join('\n'),
       json: { run, status: 'finished', problems },
       error: undefined,
     }

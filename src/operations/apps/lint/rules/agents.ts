@@ -20,18 +20,18 @@ export const noAgentFitsRule: LintRule = {
   find: (workload, cluster) => {
     if (!cluster || cluster.agents.length === 0 || workload.instances.number === 0) return []
     if (findAgentsThatFitOneInstance(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
-    const problems = unsatisfiedConstraints(workload, cluster)
-    return problems.length > 0 ? problems : findResourceShortage(workload, cluster)
+    const constraintProblems = unsatisfiedConstraints(workload, cluster)
+    return constraintProblems.length > 0 ? constraintProblems : findResourceShortage(workload, cluster)
   },
 }
 
 function unsatisfiedConstraints(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const { constraints } = workload
-  const impossible = constraints.filter(
+  const impossibleConstraints = constraints.filter(
     constraint => findAgentsMatchingConstraints(workload, cluster, [constraint]).length === 0,
   )
-  if (impossible.length > 0)
-    return impossible.flatMap(constraint => {
+  if (impossibleConstraints.length > 0)
+    return impossibleConstraints.flatMap(constraint => {
       const { source, field, operator, value } = constraint
       if (hasConstraintRegexTimedOut(constraint, cluster.agents))
         return singleLintProblem(
@@ -61,8 +61,8 @@ const units: Readonly<Record<keyof AgentResourceAmounts, string>> = {
 /** Reports an app for which some agents satisfy the constraints, but none is large enough. */
 function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const { top, acceptedRoles, constraints } = workload
-  const places = findAgentsMatchingConstraints(workload, cluster)
-  if (places.every(({ capacity }) => capacity.cpus === 0)) {
+  const matchingAgents = findAgentsMatchingConstraints(workload, cluster)
+  if (matchingAgents.every(({ capacity }) => capacity.cpus === 0)) {
     const agentText = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
     return singleLintProblem(
       acceptedRoles.isThere ? acceptedRoles : top,
@@ -70,18 +70,18 @@ function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMaratho
       'compare "acceptedResourceRoles" with the roles of your agents',
     )
   }
-  const needs = sumResourceRequests(workload)
-  const describe = (name: keyof AgentResourceAmounts) => `${Number(needs[name].toFixed(3))} ${units[name]}`
-  const tooMuch = resourceNames.flatMap(name => {
-    const maxAvailable = places.reduce((max, { capacity }) => Math.max(max, capacity[name]), 0)
-    if (isEnoughResource(maxAvailable, needs[name])) return []
-    const field = listResourceRequests(workload, name).find(({ isThere }) => isThere) ?? top
+  const neededAmounts = sumResourceRequests(workload)
+  const formatNeed = (name: keyof AgentResourceAmounts) => `${Number(neededAmounts[name].toFixed(3))} ${units[name]}`
+  const shortages = resourceNames.flatMap(resourceName => {
+    const maxAvailable = matchingAgents.reduce((max, { capacity }) => Math.max(max, capacity[resourceName]), 0)
+    if (isEnoughResource(maxAvailable, neededAmounts[resourceName])) return []
+    const field = listResourceRequests(workload, resourceName).find(({ isThere }) => isThere) ?? top
     const amountText = maxAvailable === 0 ? 'any' : `more than ${maxAvailable}`
-    return [{ field, message: `It needs ${describe(name)}, and no agent that it can use has ${amountText}.` }]
+    return [{ field, message: `It needs ${formatNeed(resourceName)}, and no agent that it can use has ${amountText}.` }]
   })
-  const needTexts = resourceNames.filter(name => needs[name] > 0).map(describe)
+  const needTexts = resourceNames.filter(resourceName => neededAmounts[resourceName] > 0).map(formatNeed)
   const jointProblem = { field: top, message: `No agent that it can use has ${needTexts.join(' and ')} at once.` }
-  return (tooMuch.length > 0 ? tooMuch : [jointProblem]).map(problem => ({
+  return (shortages.length > 0 ? shortages : [jointProblem]).map(problem => ({
     ...problem,
     suggestion: 'ask for less, or add a larger agent',
   }))
@@ -90,20 +90,20 @@ function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMaratho
 /** Checks constraints such as UNIQUE, which limit how many instances may share a value. */
 function tooManyInstances(workload: NormalizedAppOrPod, cluster: LiveMarathonAndAgents): readonly LintProblem[] {
   const instanceCount = workload.instances.number ?? 1
-  const limits = workload.constraints
+  const spreadLimits = workload.constraints
     .map(constraint => ({
       constraint,
       needed: countDistinctValuesNeeded(constraint, instanceCount),
       values: new Set<string | undefined>(),
     }))
     .filter(({ needed }) => needed > 1)
-  const isMet = ({ values, needed }: (typeof limits)[number]) => values.size >= needed
+  const hasEnoughValues = ({ values, needed }: (typeof spreadLimits)[number]) => values.size >= needed
   for (const { agent } of findAgentsThatFitOneInstance(workload, cluster)) {
-    if (limits.every(isMet)) return []
-    for (const { constraint, values } of limits) values.add(getAgentHostnameOrAttribute(agent, constraint.field))
+    if (spreadLimits.every(hasEnoughValues)) return []
+    for (const { constraint, values } of spreadLimits) values.add(getAgentHostnameOrAttribute(agent, constraint.field))
   }
-  return limits
-    .filter(limit => !isMet(limit))
+  return spreadLimits
+    .filter(spreadLimit => !hasEnoughValues(spreadLimit))
     .map(({ constraint: { source, field }, needed, values }) => ({
       field: source,
       message: `${instanceCount} instances need ${needed} different values of ${field}. The agents that they can use have ${values.size}.`,

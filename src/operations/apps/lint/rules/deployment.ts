@@ -26,12 +26,12 @@ export const singleInstanceRule: LintRule = {
 /** True if the old instance may have to stop before a new one can be placed. */
 const isPlacementRestricted = ({ top, constraints }: NormalizedAppOrPod): boolean => {
   const container = top.at('container')
-  const ports = [...container.at('portMappings').items, ...container.at('docker', 'portMappings').items]
+  const portMappings = [...container.at('portMappings').items, ...container.at('docker', 'portMappings').items]
   return (
     constraints.length > 0 ||
     container.at('volumes').items.length > 0 ||
     top.at('requirePorts').value === true ||
-    ports.some(port => (port.at('hostPort').number ?? 0) > 0)
+    portMappings.some(portMapping => (portMapping.at('hostPort').number ?? 0) > 0)
   )
 }
 
@@ -70,14 +70,14 @@ export const noSpareAgentForDeploymentRule: LintRule = {
   find: (workload, cluster) => {
     const { persistentVolumes, instances, upgradeStrategy, constraints } = workload
     const count = instances.number ?? 1
-    const keepsAll = Math.ceil(count * (upgradeStrategy.at('minimumHealthCapacity').number ?? 1)) >= count
-    const uniqueHost = constraints.find(({ field, operator }) => field === 'hostname' && operator === 'UNIQUE')
-    if (!cluster || !keepsAll || !uniqueHost || persistentVolumes.length > 0 || count === 0) return []
+    const keepsAllInstances = Math.ceil(count * (upgradeStrategy.at('minimumHealthCapacity').number ?? 1)) >= count
+    const hostConstraint = constraints.find(({ field, operator }) => field === 'hostname' && operator === 'UNIQUE')
+    if (!cluster || !keepsAllInstances || !hostConstraint || persistentVolumes.length > 0 || count === 0) return []
     // Report only if exactly as many agents fit as there are instances. If fewer fit, the rule `no-agent-fits` reports
     // it.
     if (findAgentsThatFitOneInstance(workload, cluster).length !== count) return []
     return singleLintProblem(
-      uniqueHost.source,
+      hostConstraint.source,
       `Each of ${count} instances needs an agent of its own, and only ${count} fit. None is left for a new version.`,
       'lower upgradeStrategy.minimumHealthCapacity, for example to 0.5, or run fewer instances than agents',
     )

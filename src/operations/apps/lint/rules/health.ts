@@ -35,10 +35,10 @@ export const uselessHealthCheckRule: LintRule = {
       const command = getCheckCommand(check)
       if (alwaysTrue.test(command.text?.trim() ?? 'none'))
         return singleLintProblem(command, 'This check always succeeds.', 'let it ask the app, for example with curl')
-      const failures = check.at('maxConsecutiveFailures')
-      if (failures.number !== 0) return []
+      const maxFailuresField = check.at('maxConsecutiveFailures')
+      if (maxFailuresField.number !== 0) return []
       return singleLintProblem(
-        failures,
+        maxFailuresField,
         'Instances that fail this check are never replaced.',
         'set maxConsecutiveFailures to 3',
       )
@@ -55,14 +55,14 @@ export const healthCheckKillsTooSoonRule: LintRule = {
   why: 'A check that gives up quickly kills healthy instances when the network or the agent is slow for a moment, often all at once.',
   find: lintEachContainer(({ healthChecks }) =>
     healthChecks.flatMap(check => {
-      const [interval = 60, failures = 3] = [
+      const [intervalSeconds = 60, maxFailures = 3] = [
         check.at('intervalSeconds').number,
         check.at('maxConsecutiveFailures').number,
       ]
-      if (failures === 0 || interval * failures >= minGraceSeconds) return []
+      if (maxFailures === 0 || intervalSeconds * maxFailures >= minGraceSeconds) return []
       return singleLintProblem(
         check,
-        `An instance is killed after ${interval * failures} s without an answer.`,
+        `An instance is killed after ${intervalSeconds * maxFailures} s without an answer.`,
         `allow at least ${minGraceSeconds} s: raise intervalSeconds or maxConsecutiveFailures`,
       )
     }),

@@ -9,12 +9,12 @@ interface Image {
 }
 
 /** Parses a Docker image reference. Its first part is a registry if it has a dot or a port (distribution/reference). */
-function parseImage(text: string): Image {
-  const [nameAndTag = '', digest] = text.split('@')
+function parseImage(reference: string): Image {
+  const [nameAndTag = '', digest] = reference.split('@')
   const [firstPart = '', ...otherParts] = nameAndTag.split('/')
   const hasRegistry = otherParts.length > 0 && (/[.:]/.test(firstPart) || firstPart === 'localhost')
-  const path = hasRegistry ? otherParts.join('/') : nameAndTag
-  const [, name = path, tag] = /^(.*?)(?::([^/:]+))?$/.exec(path) ?? []
+  const repositoryAndTag = hasRegistry ? otherParts.join('/') : nameAndTag
+  const [, name = repositoryAndTag, tag] = /^(.*?)(?::([^/:]+))?$/.exec(repositoryAndTag) ?? []
   const floatingTag = tag === undefined ? 'without-tag' : tag === 'latest' ? tag : undefined
   return { registry: hasRegistry ? firstPart : undefined, name, moves: digest === undefined ? floatingTag : undefined }
 }
@@ -29,8 +29,8 @@ const isOnHub = ({ registry }: Image): boolean => registry === undefined || dock
 const forEachImage = (judge: (image: Image, text: string) => readonly [string, string] | undefined): LintRule['find'] =>
   lintEachContainer(({ image }) => {
     if (!image.text || hasTemplatePlaceholder(image.text)) return []
-    const verdict = judge(parseImage(image.text), image.text)
-    return verdict ? [{ field: image, message: verdict[0], suggestion: verdict[1] }] : []
+    const problemTexts = judge(parseImage(image.text), image.text)
+    return problemTexts ? [{ field: image, message: problemTexts[0], suggestion: problemTexts[1] }] : []
   })
 
 export const imageWithoutTagRule: LintRule = {
@@ -77,15 +77,15 @@ export const needlessDockerContainerizerRule: LintRule = {
   severity: 'note',
   why: 'The Mesos containerizer runs Docker images as well, without the Docker daemon: one thing less that can hang or needs upgrades.',
   find: ({ kind, top }) => {
-    const type = top.at('container', 'type')
+    const typeField = top.at('container', 'type')
     const docker = top.at('container', 'docker')
-    if (kind !== 'app' || type.text !== 'DOCKER') return []
+    if (kind !== 'app' || typeField.text !== 'DOCKER') return []
     const needsDocker =
       dockerOnlySettings.some(name => docker.at(name).value === true || docker.at(name).items.length > 0) ||
       top.at('container', 'volumes').items.some(volume => volume.at('hostPath').text?.endsWith('/docker.sock'))
     if (needsDocker) return []
     return singleLintProblem(
-      type,
+      typeField,
       'Docker runs this app, but the app uses nothing that only Docker can do.',
       'try "type": "MESOS"',
     )

@@ -57,17 +57,17 @@ export const marathonValidationRules = {
 
 /** Returns the lint rule and problem for a Marathon validation issue, or undefined if it is not worth a finding. */
 export function validationIssueToLintProblem(
-  objection: LocatedValidationIssue,
+  issue: LocatedValidationIssue,
   cluster: LiveMarathonAndAgents | undefined,
 ): readonly [LintRuleInfo, LintProblem] | undefined {
-  const { kind, at, path, message, advice, dependsOn, since = 0 } = objection
+  const { kind, at, path, message, advice, dependsOn, since = 0 } = issue
   const problem = { field: at, message, suggestion: advice }
   if (kind === 'unknown')
-    return isHarmlessField(objection)
+    return isHarmlessField(issue)
       ? undefined
-      : [marathonValidationRules.unknown, { ...problem, ...suggestProperField(objection) }]
+      : [marathonValidationRules.unknown, { ...problem, ...suggestProperField(issue) }]
   if (kind === 'changed' || kind === 'breaks') return [marathonValidationRules[kind], problem]
-  if (objection.reason === invalidUriReason && hasTemplatePlaceholder(at.text ?? ''))
+  if (issue.reason === invalidUriReason && hasTemplatePlaceholder(at.text ?? ''))
     return [
       marathonValidationRules.placeholder,
       { ...problem, suggestion: 'fill in its placeholder before you deploy it' },
@@ -82,8 +82,8 @@ export function validationIssueToLintProblem(
       marathonValidationRules.cluster,
       { ...problem, message: `${message} Your Marathon accepts it, but 1.${since} refuses it.` },
     ]
-  const problemWithFix = { ...problem, ...suggestCorrection(objection) }
-  if (path.at(-1) === 'id' && (path.length === 1 || objection.owner.kind === 'group'))
+  const problemWithFix = { ...problem, ...suggestCorrection(issue) }
+  if (path.at(-1) === 'id' && (path.length === 1 || issue.owner.kind === 'group'))
     return [marathonValidationRules.id, problemWithFix]
   if (path.includes('constraints')) return [marathonValidationRules.constraint, problemWithFix]
   if (path.includes('acceptedResourceRoles')) return [marathonValidationRules.roles, problemWithFix]
@@ -109,13 +109,13 @@ const properParents = {
 
 function suggestProperField({ owner: { kind }, path, at, known = [] }: LocatedValidationIssue): Partial<LintProblem> {
   const name = String(path.at(-1))
-  const isVariable = at.at('secret').isThere || /^[A-Z][A-Z0-9_]+$/.test(name)
-  const home = isVariable
+  const isEnvVariable = at.at('secret').isThere || /^[A-Z][A-Z0-9_]+$/.test(name)
+  const properParent = isEnvVariable
     ? known.find(field => field.startsWith('env'))
     : Object.entries<readonly string[]>(properParents[kind]).find(
-        ([, names]) => path.length === 1 && names.includes(name),
+        ([, childFields]) => path.length === 1 && childFields.includes(name),
       )?.[0]
-  if (home) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${home}"` }
+  if (properParent) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${properParent}"` }
   const closestName = findClosestWord(name, known)
   return closestName === undefined ? {} : { suggestion: `did you mean ${closestName}?` }
 }
@@ -123,9 +123,9 @@ function suggestProperField({ owner: { kind }, path, at, known = [] }: LocatedVa
 function suggestCorrection({ kind, owner, path, at, expectedType }: LocatedValidationIssue): Partial<LintProblem> {
   const { text = '', value } = at
   if (expectedType === 'text' && (typeof value === 'number' || typeof value === 'boolean')) {
-    const operator = path[0] === 'constraints' && path[2] === 2 && owner.top.at(...path.slice(0, 2), 1).text
+    const constraintOperator = path[0] === 'constraints' && path[2] === 2 && owner.top.at(...path.slice(0, 2), 1).text
     return {
-      ...(operator ? { message: `The value of ${operator} is not text.` } : {}),
+      ...(constraintOperator ? { message: `The value of ${constraintOperator} is not text.` } : {}),
       suggestion: 'put its value in quotes, or let --fix do it',
       fixes: [{ path: at.path, isQuoted: true }],
     }
@@ -137,9 +137,9 @@ function suggestCorrection({ kind, owner, path, at, expectedType }: LocatedValid
     }
   const badSegment = kind === 'malformed' && path[0] === 'id' && text.split('/').find(part => !appIdPattern.test(part))
   if (!badSegment) return {}
-  const lowercase = badSegment.toLowerCase()
+  const lowercaseSegment = badSegment.toLowerCase()
   return {
     message: `"${badSegment}" can't be part of an id.`,
-    ...(appIdPattern.test(lowercase) ? { suggestion: `write "${lowercase}"` } : {}),
+    ...(appIdPattern.test(lowercaseSegment) ? { suggestion: `write "${lowercaseSegment}"` } : {}),
   }
 }

@@ -22,9 +22,9 @@ export const tooLittleMemoryRule: LintRule = {
   find: lintEachContainer(container => {
     const { memory, image } = container
     if (memory.number === undefined) return []
-    const heap = findMaxHeap(container)
-    const shortage = describeShortage(memory.number, heap?.megabytes, usesJava(container, image))
-    return shortage ? [{ field: memory, ...shortage }] : []
+    const maxHeap = findMaxHeap(container)
+    const shortageProblem = describeShortage(memory.number, maxHeap?.megabytes, usesJava(container, image))
+    return shortageProblem ? [{ field: memory, ...shortageProblem }] : []
   }),
 }
 
@@ -32,22 +32,22 @@ export const tooLittleMemoryRule: LintRule = {
  * Returns the container memory that a JVM with this heap needs: classes, threads and buffers take extra, and more for a
  * larger heap. The formula is our own.
  */
-const requiredMbForHeap = (heap: number): number => heap + Math.ceil(heap / 10) + 100
+const requiredMbForHeap = (heapMb: number): number => heapMb + Math.ceil(heapMb / 10) + 100
 
-function describeShortage(memory: number, heap: number | undefined, java: boolean) {
-  if (heap !== undefined && memory < requiredMbForHeap(heap))
+function describeShortage(memoryMb: number, heapMb: number | undefined, isJava: boolean) {
+  if (heapMb !== undefined && memoryMb < requiredMbForHeap(heapMb))
     return {
-      message: `The Java heap may grow to ${heap} MB, but the container has ${memory} MB in all.`,
-      suggestion: `ask for at least ${requiredMbForHeap(heap)} MB, or lower -Xmx`,
+      message: `The Java heap may grow to ${heapMb} MB, but the container has ${memoryMb} MB in all.`,
+      suggestion: `ask for at least ${requiredMbForHeap(heapMb)} MB, or lower -Xmx`,
     }
-  if (java && heap === undefined && memory < minJavaMemoryMb)
+  if (isJava && heapMb === undefined && memoryMb < minJavaMemoryMb)
     return {
-      message: `${memory} MB is too little for Java.`,
+      message: `${memoryMb} MB is too little for Java.`,
       suggestion: `ask for at least ${minJavaMemoryMb} MB, and set -Xmx`,
     }
-  if (memory <= minMemoryMb)
+  if (memoryMb <= minMemoryMb)
     return {
-      message: `${memory} MB is very little: Mesos makes no container smaller than ${minMemoryMb} MB.`,
+      message: `${memoryMb} MB is very little: Mesos makes no container smaller than ${minMemoryMb} MB.`,
       suggestion: 'measure what the app uses, then ask for a third more',
     }
   return undefined

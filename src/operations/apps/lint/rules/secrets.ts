@@ -22,14 +22,14 @@ export const secretInEnvironmentRule: LintRule = {
   severity: 'warning',
   why: 'Everybody who can see the app in Marathon or Mesos can read it, and it is in every backup of their state.',
   find: lintEachContainer(({ variables }) =>
-    variables.flatMap(([name, field]) =>
-      isSecret(name, field)
+    variables.flatMap(([variableName, valueField]) =>
+      isSecret(variableName, valueField)
         ? singleLintProblem(
-            field,
-            urlWithPassword.test(field.text ?? '')
-              ? `${name} contains a password.`
-              : `${name} looks like a secret in plain text.`,
-            `put it into the secret store, and refer to it: "${name}": {"secret": "NAME"}`,
+            valueField,
+            urlWithPassword.test(valueField.text ?? '')
+              ? `${variableName} contains a password.`
+              : `${variableName} looks like a secret in plain text.`,
+            `put it into the secret store, and refer to it: "${variableName}": {"secret": "NAME"}`,
           )
         : [],
     ),
@@ -100,10 +100,10 @@ export const singleHostDownloadRule: LintRule = {
   severity: 'note',
   why: 'While that machine is down, no new instance can start on an agent that lacks the file.',
   find: artifactProblems(uri => {
-    const [, address] = numericAddress.exec(uri) ?? []
-    if (address === undefined) return undefined
+    const [, ipAddress] = numericAddress.exec(uri) ?? []
+    if (ipAddress === undefined) return undefined
     return {
-      message: `The download seems to come from a single machine, ${address}.`,
+      message: `The download seems to come from a single machine, ${ipAddress}.`,
       suggestion: 'use a store that survives the loss of a machine, such as S3',
     }
   }),

@@ -24,7 +24,7 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
       `--kafka-brokers ${value} does not name each host once, alone or with its log.dirs.`,
       suggest`for example:  --kafka-brokers kafka1,kafka2:/data/1,/data/2`,
     )
-  const results = await mapParallel(hosts, maxParallelNodes, async ({ host, folders }) => {
+  const hostResults = await mapParallel(hosts, maxParallelNodes, async ({ host, folders }) => {
     try {
       return { host, reports: await withAnyHost(ctx, host, shell => listReplicas(shell, folders)) }
     } catch (error) {
@@ -32,7 +32,7 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
       throw error
     }
   })
-  const failures = results.flatMap(({ host, error }) => (error ? [{ host, error }] : []))
+  const failures = hostResults.flatMap(({ host, error }) => (error ? [{ host, error }] : []))
   if (failures.length > 0)
     throw refusedError(
       failures.map(
@@ -42,7 +42,7 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
       'if a broker is lost with its disks, leave it out of --kafka-brokers',
       suggest`without SSH, make the list for --kafka-replicas yourself:  dcosctl inspect kafka-script --help`,
     )
-  const reports = results.flatMap(({ reports = [] }) => reports)
+  const reports = hostResults.flatMap(({ reports = [] }) => reports)
   refuseRepeatedBroker(reports)
   return reports
 }
@@ -50,22 +50,22 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
 const processScript = readScript(import.meta, 'scripts/processes.sh')
 
 async function listReplicas(host: BrokerShell, namedFolders: readonly string[]): Promise<readonly KafkaLogDirReport[]> {
-  const stop = `stop Kafka on ${host.name}, so that nothing starts it again`
+  const stopSuggestion = `stop Kafka on ${host.name}, so that nothing starts it again`
   // A broker locks its folders only after it has reached ZooKeeper. The script finds one that has, so that a broker of
   // another cluster may run beside named folders.
   const processList = await runScriptOrThrow(host, "looking for Kafka's processes", processScript, brokerScriptOptions)
   const [, pid] = (namedFolders.length === 0 ? /^(\d+)/m : /^(\d+)$/m).exec(processList) ?? []
-  if (pid !== undefined) throw refusedError(`a broker runs, as process ${pid}`, stop)
-  const folders = await (namedFolders.length === 0 ? findKafkaLogDirs(host) : checkKafkaLogDirs(host, namedFolders))
-  const result = await host.run(kafkaReplicaScript, {
+  if (pid !== undefined) throw refusedError(`a broker runs, as process ${pid}`, stopSuggestion)
+  const logDirs = await (namedFolders.length === 0 ? findKafkaLogDirs(host) : checkKafkaLogDirs(host, namedFolders))
+  const scriptResult = await host.run(kafkaReplicaScript, {
     ...brokerScriptOptions,
     purpose: "listing Kafka's replicas",
-    args: folders.map(({ path }) => path),
+    args: logDirs.map(({ path }) => path),
     maxBytes: maxReportBytes,
   })
-  if (result.exit !== 0) throw refusedError(formatScriptFailureReason(result))
-  const reports = parseKafkaReplicaReport(result.stdout)
-  return folders.map(({ path, changedMs, omitted = [] }, index) => {
+  if (scriptResult.exit !== 0) throw refusedError(formatScriptFailureReason(scriptResult))
+  const reports = parseKafkaReplicaReport(scriptResult.stdout)
+  return logDirs.map(({ path, changedMs, omitted = [] }, index) => {
     const report = reports[index]
     if (!report) throw new OperationError(`the list lacks ${path}`)
     return { ...report, source: { host: host.name, path, changedMs, ...(omitted.length > 0 && { omitted }) } }
@@ -74,11 +74,11 @@ async function listReplicas(host: BrokerShell, namedFolders: readonly string[]):
 
 /** One of the two would be an old copy, or the same machine under another name. */
 function refuseRepeatedBroker(reports: readonly KafkaLogDirReport[]): void {
-  for (const group of Map.groupBy(reports, ({ clusterId, broker }) => `${clusterId} ${broker}`).values()) {
-    const hosts = [...new Set(group.map(({ source }) => source?.host))]
+  for (const brokerReports of Map.groupBy(reports, ({ clusterId, broker }) => `${clusterId} ${broker}`).values()) {
+    const hosts = [...new Set(brokerReports.map(({ source }) => source?.host))]
     if (hosts.length > 1)
       throw refusedError(
-        `The data of broker ${group[0]?.broker} is on ${hosts.join(' and ')}.`,
+        `The data of broker ${brokerReports[0]?.broker} is on ${hosts.join(' and ')}.`,
         'give --kafka-brokers only the host on which it runs',
       )
   }

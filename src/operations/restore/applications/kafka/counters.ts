@@ -25,21 +25,21 @@ interface Counter {
 /** Returns the edits, and the controller's epoch after the restore. */
 export function advanceKafkaCounters(
   kafka: RestoredInstallation,
-  replicas: readonly KafkaLogDirReport[],
+  logDirReports: readonly KafkaLogDirReport[],
   options: ApplicationOptions,
 ): ApplicationFindings & { readonly controllerEpoch: number } {
   const { root, backup, live, covers } = kafka
-  const epoch = advanceControllerEpoch(kafka)
-  const counters = [advanceProducerIds(kafka, replicas, options), epoch].flatMap(counter => counter ?? [])
-  const hasGeneratedIds = listMatchingPaths(backup, 'brokers/ids/*').some(
-    path => Number(path.slice('brokers/ids/'.length)) > maxConfiguredBrokerId,
+  const epochEdit = advanceControllerEpoch(kafka)
+  const counterEdits = [advanceProducerIds(kafka, logDirReports, options), epochEdit].flatMap(counter => counter ?? [])
+  const hasGeneratedBrokerIds = listMatchingPaths(backup, 'brokers/ids/*').some(
+    brokerPath => Number(brokerPath.slice('brokers/ids/'.length)) > maxConfiguredBrokerId,
   )
   return {
-    controllerEpoch: epoch ? Number(epoch.data) : (readControllerEpoch(live) ?? 0),
-    edits: { set: counters.map(({ path, data }) => ({ path: joinZnodePath(root, path), data })) },
-    notes: counters.map(({ note }) => `${nameKafka(root)}: ${note}.`),
+    controllerEpoch: epochEdit ? Number(epochEdit.data) : (readControllerEpoch(live) ?? 0),
+    edits: { set: counterEdits.map(({ path, data }) => ({ path: joinZnodePath(root, path), data })) },
+    notes: counterEdits.map(({ note }) => `${nameKafka(root)}: ${note}.`),
     followUps: omitFalse(
-      hasGeneratedIds &&
+      hasGeneratedBrokerIds &&
         covers('brokers/seqid') &&
         `Set broker.id for each broker that you add to ${nameKafka(root)}: it may generate an id that is in use.`,
     ),
@@ -48,16 +48,16 @@ export function advanceKafkaCounters(
 
 function advanceControllerEpoch(kafka: RestoredInstallation): Counter | undefined {
   const path = 'controller_epoch'
-  const backedUp = readControllerEpoch(kafka.backup)
+  const backupEpoch = readControllerEpoch(kafka.backup)
   const current = readControllerEpoch(kafka.live)
   const isCurrent = isLiveKafkaCurrent(kafka)
   if (!kafka.covers(path) || !kafka.backup.has(path) || (isCurrent && kafka.mode === 'merge')) return undefined
-  const nextEpoch = Math.max(backedUp ?? 0, current ?? 0) + kafkaEpochMargin
+  const nextEpoch = Math.max(backupEpoch ?? 0, current ?? 0) + kafkaEpochMargin
   const past = isCurrent ? `past the live ${current}` : `a margin of ${kafkaEpochMargin}, since the last one is unknown`
   return {
     path,
     data: String(nextEpoch),
-    note: `the controller's epoch moves from the backup's ${backedUp} to ${nextEpoch}, ${past}`,
+    note: `the controller's epoch moves from the backup's ${backupEpoch} to ${nextEpoch}, ${past}`,
   }
 }
 
@@ -67,8 +67,8 @@ function advanceProducerIds(
   { backupTimeMs }: ApplicationOptions,
 ): Counter | undefined {
   const path = 'latest_producer_id_block'
-  const [backedUp = -1n, liveId] = [readLastProducerId(kafka.backup), readLastProducerId(kafka.live)]
-  const isKnown = isLiveKafkaCurrent(kafka) && liveId !== undefined && liveId >= backedUp
+  const [backupLastId = -1n, liveId] = [readLastProducerId(kafka.backup), readLastProducerId(kafka.live)]
+  const isKnown = isLiveKafkaCurrent(kafka) && liveId !== undefined && liveId >= backupLastId
   if (!kafka.covers(path) || !kafka.backup.has(path) || (isKnown && kafka.mode === 'merge')) return undefined
   // Unlike the clock, these times are the same when a saved plan is made again. A folder's is later after each run of
   // its broker, so a saved plan is refused rather than giving out the same ids twice.
@@ -76,12 +76,12 @@ function advanceProducerIds(
   const margin = isKnown
     ? producerIdsPastLive
     : producerIdsPastBackup + producerIdsPerSecond * BigInt(Math.ceil(elapsedMs / 1000))
-  const lastId = (liveId !== undefined && liveId > backedUp ? liveId : backedUp) + margin
+  const lastId = (liveId !== undefined && liveId > backupLastId ? liveId : backupLastId) + margin
   const block = { version: 1, broker: -1, block_start: `${lastId - producerIdBlockSize + 1n}`, block_end: `${lastId}` }
   const marginText = isKnown ? `past the live ${liveId + 1n}` : `a margin of ${margin}, since the last one is unknown`
   return {
     path,
     data: JSON.stringify(block),
-    note: `the next producer id moves from the backup's ${backedUp + 1n} to ${lastId + 1n}, ${marginText}`,
+    note: `the next producer id moves from the backup's ${backupLastId + 1n} to ${lastId + 1n}, ${marginText}`,
   }
 }

@@ -40,8 +40,8 @@ async function statLogDirs(host: BrokerShell, paths: readonly string[]): Promise
   const lines = output.split('\n')
   return new Map(
     args.flatMap((path, index) => {
-      const [, inode, seconds] = /^(\d+:\d+) (\d{1,11})$/.exec(lines[index] ?? '') ?? []
-      return inode === undefined ? [] : [[path, { path, inode, changedMs: Number(seconds) * 1000 }]]
+      const [, inode, changedSeconds] = /^(\d+:\d+) (\d{1,11})$/.exec(lines[index] ?? '') ?? []
+      return inode === undefined ? [] : [[path, { path, inode, changedMs: Number(changedSeconds) * 1000 }]]
     }),
   )
 }
@@ -55,9 +55,9 @@ const suggestNaming = ({ name }: BrokerShell): Suggestion =>
 
 /** Returns the folders that the operator has named. @throws DcosctlError REFUSED if one has no data */
 export async function checkKafkaLogDirs(host: BrokerShell, paths: readonly string[]): Promise<readonly KafkaLogDir[]> {
-  const folders = await statLogDirs(host, paths)
-  const empty = paths.filter(path => !folders.has(path))
-  if (empty.length === 0) return compareWithSettings(host, withoutAliases([...folders.values()]))
+  const dirByPath = await statLogDirs(host, paths)
+  const empty = paths.filter(path => !dirByPath.has(path))
+  if (empty.length === 0) return compareWithSettings(host, withoutAliases([...dirByPath.values()]))
   throw refusedError(`there is no readable meta.properties in ${formatShortList(empty)}`, suggestNaming(host))
 }
 
@@ -67,30 +67,30 @@ async function compareWithSettings(host: BrokerShell, named: readonly KafkaLogDi
     if (error instanceof NodeTimeoutError) return { settings: [] }
     throw error
   })
-  const lists = settings.map(file => file.folders.filter(path => path.startsWith('/')))
-  const dirByPath = await statLogDirs(host, lists.flat())
-  const isSame = (path: string, { inode }: KafkaLogDir) => dirByPath.get(path)?.inode === inode
+  const configuredDirLists = settings.map(settingsFile => settingsFile.folders.filter(path => path.startsWith('/')))
+  const dirByPath = await statLogDirs(host, configuredDirLists.flat())
+  const isSameDir = (path: string, { inode }: KafkaLogDir) => dirByPath.get(path)?.inode === inode
   return named.map(folder => {
-    const siblingPaths = new Set(lists.filter(paths => paths.some(path => isSame(path, folder))).flat())
-    return { ...folder, omitted: [...siblingPaths].filter(path => !named.some(dir => isSame(path, dir))) }
+    const siblingPaths = new Set(configuredDirLists.filter(paths => paths.some(path => isSameDir(path, folder))).flat())
+    return { ...folder, omitted: [...siblingPaths].filter(path => !named.some(dir => isSameDir(path, dir))) }
   })
 }
 
 async function searchDisks(host: BrokerShell) {
   const output = await runScriptOrThrow(host, "searching for Kafka's folders", searchScript, brokerScriptOptions)
-  const files = output.split(/\n(?=\/)/).map(text => {
-    const [path = '', ...lines] = text.split('\n')
+  const propertyFiles = output.split(/\n(?=\/)/).map(fileSection => {
+    const [path = '', ...lines] = fileSection.split('\n')
     return { path, values: parseProperties(lines.join('\n')) }
   })
   return {
-    settings: files.map(({ path, values }) => ({
+    settings: propertyFiles.map(({ path, values }) => ({
       path,
       folders: splitKafkaLogDirs(values.get('log.dirs') ?? values.get('log.dir') ?? ''),
     })),
-    data: files.flatMap(({ path, values }) => {
-      const id = values.get('broker.id') ?? values.get('node.id')
-      const owner = `broker ${id} of cluster ${values.get('cluster.id') ?? 'unknown'}`
-      return path.endsWith('/meta.properties') && id !== undefined ? [{ path: dirname(path), owner }] : []
+    data: propertyFiles.flatMap(({ path, values }) => {
+      const brokerId = values.get('broker.id') ?? values.get('node.id')
+      const owner = `broker ${brokerId} of cluster ${values.get('cluster.id') ?? 'unknown'}`
+      return path.endsWith('/meta.properties') && brokerId !== undefined ? [{ path: dirname(path), owner }] : []
     }),
   }
 }
@@ -105,16 +105,16 @@ export async function findKafkaLogDirs(host: BrokerShell): Promise<readonly Kafk
   const logDirs = withoutAliases([...folders.values()])
   if (logDirs.length === 0) throw refusedError("no folder with Kafka's data was found", suggestNaming(host))
   const usedFiles = settings.filter(file => file.folders.some(path => folders.has(path)))
-  const namesAll = (paths: readonly string[]) =>
+  const coversAllDirs = (paths: readonly string[]) =>
     paths.every(path => folders.has(path)) &&
     new Set(paths.map(path => folders.get(path)?.inode)).size === logDirs.length
-  if (usedFiles.length > 0 && usedFiles.every(file => namesAll(file.folders))) return logDirs
+  if (usedFiles.length > 0 && usedFiles.every(file => coversAllDirs(file.folders))) return logDirs
   const findOwner = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
   const descriptions = logDirs.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
   const settingNotes = usedFiles.map(file => `${file.path} names ${file.folders.join(',')}`)
-  const value = `${host.name}:${logDirs.map(({ path }) => path).join(',')}`
+  const flagValue = `${host.name}:${logDirs.map(({ path }) => path).join(',')}`
   throw refusedError(
     `its log.dirs are not certain. Kafka's data is in ${formatShortList(descriptions)}, and ${formatShortList(settingNotes, '; ') || 'no settings name it'}`,
-    suggest`if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${value}`,
+    suggest`if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${flagValue}`,
   )
 }

@@ -48,28 +48,28 @@ const unlessDash = (word: string | undefined): string | undefined => (word === '
 /** @throws OperationError with the number of the line */
 export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirReport[] {
   const reports: KafkaLogDirReport[] = []
-  const seenKeys = new Set<string>()
+  const seenReplicaKeys = new Set<string>()
   let open: (KafkaLogDirReport & { readonly replicas: KafkaReplica[] }) | undefined
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     if (line === '') continue
     const head = brokerLine.exec(line)
-    const replica = replicaLine.exec(line)
+    const replicaMatch = replicaLine.exec(line)
     if (head && !open) {
       open = { broker: Number(head[1]), clusterId: unlessDash(head[2]), timeMs: Number(head[3]) * 1000, replicas: [] }
-    } else if (replica && open) {
-      const [, topic = '', partition, id, epoch, end = ''] = replica
+    } else if (replicaMatch && open) {
+      const [, topic = '', partition, topicIdText, leaderEpoch, endOffsetText = ''] = replicaMatch
       const { broker, clusterId } = open
-      const key = `${clusterId} ${broker} ${topic}-${partition}`
-      if (seenKeys.has(key))
+      const replicaKey = `${clusterId} ${broker} ${topic}-${partition}`
+      if (seenReplicaKeys.has(replicaKey))
         throw new OperationError(`line ${index + 1} lists ${topic}-${partition} of broker ${broker} again`)
-      seenKeys.add(key)
+      seenReplicaKeys.add(replicaKey)
       open.replicas.push({
         broker,
         topic,
         partition: Number(partition),
-        topicId: unlessDash(id),
-        epoch: Number(epoch),
-        endOffset: BigInt(end),
+        topicId: unlessDash(topicIdText),
+        epoch: Number(leaderEpoch),
+        endOffset: BigInt(endOffsetText),
       })
     } else if (line === 'done' && open) {
       reports.push(open)
@@ -108,12 +108,12 @@ export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], la
   // The script rounds its time down to a second.
   const staleReport = reports.find(({ timeMs }) => timeMs + 1000 <= lastRanMs || timeMs < nowMs - maxReportAgeMs)
   if (!staleReport) return
-  const reason =
+  const stalenessText =
     staleReport.timeMs + 1000 <= lastRanMs
       ? `before the backup or Kafka's last change in ZooKeeper, at ${new Date(lastRanMs).toISOString()}`
       : 'more than a day ago'
   throw refusedError(
-    `The replicas of broker ${staleReport.broker} were listed at ${new Date(staleReport.timeMs).toISOString()}, ${reason}.`,
+    `The replicas of broker ${staleReport.broker} were listed at ${new Date(staleReport.timeMs).toISOString()}, ${stalenessText}.`,
     ...(staleReport.source
       ? [`make sure that Kafka stays stopped and that the clock of ${staleReport.source.host} is right, and try again`]
       : relistSuggestions),

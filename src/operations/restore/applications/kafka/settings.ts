@@ -44,30 +44,30 @@ export function compareKafkaSettings(
   { isExact, keepsKafkaMessages }: ApplicationOptions,
 ): ApplicationFindings {
   const { root } = kafka
-  const isCurrent = isLiveKafkaCurrent(kafka)
-  const bareTopics = new Set(topics.filter(topic => comesWithoutSettings(kafka, topic)))
+  const isLiveCurrent = isLiveKafkaCurrent(kafka)
+  const topicsWithoutSettings = new Set(topics.filter(topic => comesWithoutSettings(kafka, topic)))
   const topicSettings = topics.flatMap(topic =>
-    bareTopics.has(topic) ? [] : (readTopicSettings(kafka, topic, isCurrent, keepsKafkaMessages) ?? []),
+    topicsWithoutSettings.has(topic) ? [] : (readTopicSettings(kafka, topic, isLiveCurrent, keepsKafkaMessages) ?? []),
   )
-  const listChanges = (isListed: typeof mayDeleteMore, keys?: readonly string[]) =>
+  const listChanges = (shouldList: typeof mayDeleteMore, settingKeys?: readonly string[]) =>
     topicSettings.flatMap(({ topic, now, restored }) => {
       if (!now) return []
-      const changedKeys = (keys ?? Object.keys({ ...now, ...restored })).filter(key =>
-        isListed(key, now[key], restored[key]),
+      const changedKeys = (settingKeys ?? Object.keys({ ...now, ...restored })).filter(key =>
+        shouldList(key, now[key], restored[key]),
       )
       return changedKeys.map(key => `${topic}: ${formatChange(key, now, restored)}`)
     })
-  const changes = listChanges((_, liveValue, restoredValue) => liveValue !== restoredValue)
-  const shorter = [...listChanges(mayDeleteMore, retentionKeys), ...(isCurrent ? listShorterDefaults(kafka) : [])]
+  const changeTexts = listChanges((_, liveValue, restoredValue) => liveValue !== restoredValue)
+  const shorter = [...listChanges(mayDeleteMore, retentionKeys), ...(isLiveCurrent ? listShorterDefaults(kafka) : [])]
   const unknown = topicSettings.filter(({ now, restored }) => !now && hasLimit(restored)).map(({ topic }) => topic)
   const editedTopics = topicSettings.filter(({ isEdited }) => isEdited)
-  const madeUnlimited = editedTopics.filter(({ now }) => !now).map(({ topic }) => topic)
+  const unlimitedTopics = editedTopics.filter(({ now }) => !now).map(({ topic }) => topic)
   const keptLive = editedTopics.filter(({ now }) => now).map(({ topic }) => topic)
-  const stillLost = topicSettings
+  const settingsOnlyTopics = topicSettings
     .map(({ topic }) => topic)
     .filter(topic => !getRestoredZnode(kafka, `brokers/topics/${topic}`))
-  const others = isCurrent ? listOtherChanges(kafka) : []
-  const dangers = omitFalse(
+  const others = isLiveCurrent ? listOtherChanges(kafka) : []
+  const riskDescriptions = omitFalse(
     shorter.length > 0 &&
       `${nameKafka(root)} may delete messages at once, since its retention goes back (${formatShortList(shorter, '; ')}).`,
     unknown.length > 0 &&
@@ -81,8 +81,8 @@ export function compareKafkaSettings(
   )
   const safeFlag = canKeep && !isExact ? { name: 'keep-kafka-messages', question: 'keep all messages' } : undefined
   const risks = [
-    ...dangers.map(description => ({ name, description, suggestions, safeFlag })),
-    ...findBareTopicRisks(kafka, [...bareTopics]),
+    ...riskDescriptions.map(description => ({ name, description, suggestions, safeFlag })),
+    ...findBareTopicRisks(kafka, [...topicsWithoutSettings]),
   ]
   return {
     edits: {
@@ -93,18 +93,18 @@ export function compareKafkaSettings(
     },
     risks,
     notes: omitFalse<Note>(
-      changes.length > 0 && `Settings of topics that go back: ${formatNamesForNote(changes, '; ')}.`,
+      changeTexts.length > 0 && `Settings of topics that go back: ${formatNamesForNote(changeTexts, '; ')}.`,
       others.length > 0 && `Other settings, users and ACLs of Kafka that go back: ${formatNamesForNote(others)}.`,
-      !isCurrent && `All settings, users and ACLs of ${nameKafka(root)} go back to those of the backup.`,
+      !isLiveCurrent && `All settings, users and ACLs of ${nameKafka(root)} go back to those of the backup.`,
       keptLive.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptLive)}.`,
-      madeUnlimited.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(madeUnlimited)}.`,
+      unlimitedTopics.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(unlimitedTopics)}.`,
       ...risks.map(({ description }) => lossNote(description)),
     ),
     followUps: omitFalse(
-      stillLost.length > 0 &&
-        `${formatCount(stillLost.length, 'topic')} (${formatShortList(stillLost)}) will have only settings. Unless that is meant, restore ${formatOnlyFlag(root, 'brokers/topics', stillLost)} before you start the brokers.`,
-      madeUnlimited.length > 0 &&
-        `Set retention.ms and retention.bytes of ${formatShortList(madeUnlimited)} again with kafka-configs.sh, before the disks fill up. Both are unlimited now.`,
+      settingsOnlyTopics.length > 0 &&
+        `${formatCount(settingsOnlyTopics.length, 'topic')} (${formatShortList(settingsOnlyTopics)}) will have only settings. Unless that is meant, restore ${formatOnlyFlag(root, 'brokers/topics', settingsOnlyTopics)} before you start the brokers.`,
+      unlimitedTopics.length > 0 &&
+        `Set retention.ms and retention.bytes of ${formatShortList(unlimitedTopics)} again with kafka-configs.sh, before the disks fill up. Both are unlimited now.`,
       topicSettings.some(({ restored }) => restored['unclean.leader.election.enable'] === 'true') &&
         'Some topics allow unclean elections. Start the brokers that lead them first, or one that lags takes over.',
     ),
@@ -113,12 +113,12 @@ export function compareKafkaSettings(
 
 /** True if the restore covers the topic, but not its settings, which ZooKeeper has lost. */
 function comesWithoutSettings({ backup, live, covers }: RestoredInstallation, topic: string): boolean {
-  const path = `config/topics/${topic}`
-  return covers(`brokers/topics/${topic}`) && !covers(path) && backup.has(path) && !live.has(path)
+  const configPath = `config/topics/${topic}`
+  return covers(`brokers/topics/${topic}`) && !covers(configPath) && backup.has(configPath) && !live.has(configPath)
 }
 
-const formatOnlyFlag = (root: string, parent: string, topics: readonly string[]): ShellCommand =>
-  shell`--only ${`path:${joinZnodePath(root, topics.length === 1 ? `${parent}/${topics[0]}` : parent)}`}`
+const formatOnlyFlag = (root: string, parentPath: string, topics: readonly string[]): ShellCommand =>
+  shell`--only ${`path:${joinZnodePath(root, topics.length === 1 ? `${parentPath}/${topics[0]}` : parentPath)}`}`
 
 function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly string[]): readonly ApplicationRisk[] {
   if (topics.length === 0) return []
@@ -138,31 +138,31 @@ function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly str
 function readTopicSettings(
   kafka: RestoredInstallation,
   topic: string,
-  isCurrent: boolean,
+  isLiveCurrent: boolean,
   keepsMessages: boolean,
 ): TopicSettings | undefined {
   const { live, covers } = kafka
-  const path = `config/topics/${topic}`
+  const configPath = `config/topics/${topic}`
   const topicPath = `brokers/topics/${topic}`
-  if (!covers(path) && !covers(topicPath)) return undefined
+  if (!covers(configPath) && !covers(topicPath)) return undefined
   // Kafka writes this znode for every topic, so one that only the backup has was lost.
-  const hasDefaults = !live.has(path) && !kafka.backup.has(path) && live.has(topicPath)
-  const now = isCurrent ? (hasDefaults ? {} : readKafkaConfig(live.get(path))) : undefined
-  const restored = readKafkaConfig(getRestoredZnode(kafka, path)) ?? {}
+  const usesDefaults = !live.has(configPath) && !kafka.backup.has(configPath) && live.has(topicPath)
+  const now = isLiveCurrent ? (usesDefaults ? {} : readKafkaConfig(live.get(configPath))) : undefined
+  const restored = readKafkaConfig(getRestoredZnode(kafka, configPath)) ?? {}
   // Kafka gives its own topics their settings.
-  if (topic.startsWith('__') && !kafka.backup.has(path)) return undefined
-  const unedited = { topic, now, restored, isEdited: false }
-  if (!keepsMessages || !covers(path)) return unedited
+  if (topic.startsWith('__') && !kafka.backup.has(configPath)) return undefined
+  const uneditedSettings = { topic, now, restored, isEdited: false }
+  if (!keepsMessages || !covers(configPath)) return uneditedSettings
   if (!now) {
     const noLimitConfig = { ...restored, 'retention.ms': unlimited, 'retention.bytes': unlimited }
-    return hasLimit(restored) ? { ...unedited, restored: noLimitConfig, isEdited: true } : unedited
+    return hasLimit(restored) ? { ...uneditedSettings, restored: noLimitConfig, isEdited: true } : uneditedSettings
   }
   const keptKeys: readonly string[] = retentionKeys.filter(key => mayDeleteMore(key, now[key], restored[key]))
-  const entries = [
+  const mergedEntries = [
     ...Object.entries(restored).filter(([key]) => !keptKeys.includes(key)),
     ...Object.entries(now).filter(([key]) => keptKeys.includes(key)),
   ]
-  return { ...unedited, restored: Object.fromEntries(entries), isEdited: keptKeys.length > 0 }
+  return { ...uneditedSettings, restored: Object.fromEntries(mergedEntries), isEdited: keptKeys.length > 0 }
 }
 
 const listPathsThenOrNow = ({ backup, live }: RestoredInstallation, pattern: string): readonly string[] => [

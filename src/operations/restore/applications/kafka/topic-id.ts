@@ -30,46 +30,46 @@ export const formatReplicaFolders = (replicas: readonly KafkaReplica[]): string 
 /** Returns the ids that may be the topic's latest. */
 function listCandidateIds(
   kafka: RestoredInstallation,
-  name: string,
+  topicName: string,
   replicas: readonly KafkaReplica[],
   listedBrokers: ReadonlySet<number>,
 ): readonly string[] {
-  const ids = listIds(replicas)
-  const backedUp = readKafkaTopic(kafka.backup, name)?.topic_id
+  const idsOnDisk = listIds(replicas)
+  const backedUp = readKafkaTopic(kafka.backup, topicName)?.topic_id
   // What an earlier restore has written proves nothing: its list may have lacked a disk.
   const liveTopic =
-    isLiveKafkaCurrent(kafka) && !isUnusedSinceRestore(kafka.live) ? readKafkaTopic(kafka.live, name) : undefined
+    isLiveKafkaCurrent(kafka) && !isUnusedSinceRestore(kafka.live) ? readKafkaTopic(kafka.live, topicName) : undefined
   if (liveTopic?.topic_id !== undefined && (kafka.mode === 'merge' || !isOtherTopicId(backedUp, liveTopic.topic_id))) {
     // A client may have created the topic again after only its znodes were lost.
     const isRefusedByBrokers =
-      !ids.includes(liveTopic.topic_id) &&
+      !idsOnDisk.includes(liveTopic.topic_id) &&
       replicas.some(({ partition, broker }) => liveTopic.partitions[partition]?.includes(broker))
     const idsWithMessages = listIdsWithMessages(replicas)
-    const isOnlyEmptyOne =
+    const isLiveTopicEmpty =
       idsWithMessages.length > 0 &&
       !idsWithMessages.includes(liveTopic.topic_id) &&
       Object.values(liveTopic.partitions).every(brokers => brokers.every(broker => listedBrokers.has(broker)))
-    if (!isRefusedByBrokers && !isOnlyEmptyOne) return [liveTopic.topic_id]
+    if (!isRefusedByBrokers && !isLiveTopicEmpty) return [liveTopic.topic_id]
   }
   // An id is newer than the backup's if it has replaced a replica that was in sync. Elsewhere it may be a leftover.
   const wasReplaced = replicas.some(
     ({ topicId, partition, broker }) =>
       isOtherTopicId(topicId, backedUp) &&
-      readPartitionState(kafka.backup.get(`brokers/topics/${name}/partitions/${partition}/state`))?.isr.includes(
+      readPartitionState(kafka.backup.get(`brokers/topics/${topicName}/partitions/${partition}/state`))?.isr.includes(
         broker,
       ),
   )
-  return wasReplaced ? ids.filter(id => id !== backedUp) : ids
+  return wasReplaced ? idsOnDisk.filter(id => id !== backedUp) : idsOnDisk
 }
 
 /** @throws DcosctlError REFUSED with every topic whose latest id is not certain */
 export function chooseKafkaTopicIds(
   kafka: RestoredInstallation,
-  names: readonly string[],
+  topicNames: readonly string[],
   replicasByTopic: ReadonlyMap<string, readonly KafkaReplica[]>,
   listedBrokers: ReadonlySet<number>,
 ): ReadonlyMap<string, string | undefined> {
-  const topics = names.flatMap(name => {
+  const topics = topicNames.flatMap(name => {
     const replicas = replicasByTopic.get(name)
     return replicas ? [{ name, replicas, ids: listCandidateIds(kafka, name, replicas, listedBrokers) }] : []
   })

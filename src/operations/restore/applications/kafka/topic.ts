@@ -48,46 +48,46 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     onDisks.filter(({ topicId, partition }) => !isOtherTopicId(topicId, id) && partition < maxPartitions),
     ({ partition }) => partition,
   )
-  const numbers = [...Object.keys(base.partitions).map(Number), ...replicas.keys()]
-  const count = Math.min(maxPartitions, 1 + numbers.reduce((a, b) => Math.max(a, b), -1))
+  const partitionNumbers = [...Object.keys(base.partitions).map(Number), ...replicas.keys()]
+  const partitionCount = Math.min(maxPartitions, 1 + partitionNumbers.reduce((a, b) => Math.max(a, b), -1))
   // An earlier restore may have chosen its leaders from a shorter list.
   const isFromRestore = isUnusedSinceRestore(kafka.live)
   const znodes = new Map([[`${path}/partitions`, '']])
   const assignment: Record<string, readonly number[]> = {}
 
-  const partitions = Array.from({ length: count }, (_, number): KafkaPartitionPlan => {
-    const statePath = `${path}/partitions/${number}/state`
-    const setState = (state: string) => znodes.set(`${path}/partitions/${number}`, '').set(statePath, state)
-    const copies = replicas.get(number) ?? []
-    const holders = copies.map(({ broker }) => broker)
+  const partitions = Array.from({ length: partitionCount }, (_, partitionNumber): KafkaPartitionPlan => {
+    const statePath = `${path}/partitions/${partitionNumber}/state`
+    const setState = (state: string) => znodes.set(`${path}/partitions/${partitionNumber}`, '').set(statePath, state)
+    const copies = replicas.get(partitionNumber) ?? []
+    const holderIds = copies.map(({ broker }) => broker)
     // A partition that was added since the backup has as many replicas as the first.
-    const assignedIds = base.partitions[number] ?? fitAssignmentToDisks(base.partitions[0] ?? [], holders)
-    const brokers = fitAssignmentToDisks(assignedIds, holders)
-    const missingBrokers = [...new Set([...assignedIds, ...brokers])].filter(
-      broker => !holders.includes(broker) && (brokers.includes(broker) || !listedBrokers.has(broker)),
+    const assignedIds = base.partitions[partitionNumber] ?? fitAssignmentToDisks(base.partitions[0] ?? [], holderIds)
+    const newAssignment = fitAssignmentToDisks(assignedIds, holderIds)
+    const missingBrokers = [...new Set([...assignedIds, ...newAssignment])].filter(
+      broker => !holderIds.includes(broker) && (newAssignment.includes(broker) || !listedBrokers.has(broker)),
     )
     const liveState = readPartitionState(kafka.live.get(statePath))
     const liveEpoch = liveState?.leader_epoch ?? -1
-    const backedUp = readPartitionState(kafka.backup.get(statePath))?.leader_epoch ?? -1
-    const hasLiveState = isLive && liveEpoch >= 0 && (liveEpoch >= backedUp || !isSameTopic)
-    const plan = { name: `${name}-${number}`, missingBrokers: [] }
+    const backupEpoch = readPartitionState(kafka.backup.get(statePath))?.leader_epoch ?? -1
+    const hasLiveState = isLive && liveEpoch >= 0 && (liveEpoch >= backupEpoch || !isSameTopic)
+    const partitionPlan = { name: `${name}-${partitionNumber}`, missingBrokers: [] }
     const bestBrokers = findMostCompleteReplicas(copies).map(({ broker }) => broker)
-    const isLeaderBehind = holders.some(broker => broker === liveState?.leader && !bestBrokers.includes(broker))
+    const isLeaderBehind = holderIds.some(broker => broker === liveState?.leader && !bestBrokers.includes(broker))
     if (
       copies.length === 0 ||
       (hasLiveState && !isFromRestore && !isLeaderBehind && (kafka.mode === 'merge' || missingBrokers.length > 0))
     ) {
-      assignment[number] = assignedIds
-      const state = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
-      if (state !== undefined) setState(state)
-      return { ...plan, leaderFrom: hasLiveState ? 'live' : 'backup' }
+      assignment[partitionNumber] = assignedIds
+      const stateJson = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
+      if (stateJson !== undefined) setState(stateJson)
+      return { ...partitionPlan, leaderFrom: hasLiveState ? 'live' : 'backup' }
     }
-    const isr = brokers.filter(broker => bestBrokers.includes(broker))
+    const isr = newAssignment.filter(broker => bestBrokers.includes(broker))
     const [leader = -1] = isr
-    const epoch = Math.max(backedUp, liveEpoch, 0, ...copies.map(copy => copy.epoch)) + kafkaEpochMargin
-    assignment[number] = brokers
-    setState(JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: epoch, isr }))
-    return { ...plan, leaderFrom: 'disks', missingBrokers, leader }
+    const newEpoch = Math.max(backupEpoch, liveEpoch, 0, ...copies.map(replica => replica.epoch)) + kafkaEpochMargin
+    assignment[partitionNumber] = newAssignment
+    setState(JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: newEpoch, isr }))
+    return { ...partitionPlan, leaderFrom: 'disks', missingBrokers, leader }
   })
 
   if (isLive && partitions.every(({ leaderFrom }) => leaderFrom === 'live'))
@@ -110,20 +110,20 @@ function chooseTopic(
   onDisks: readonly KafkaReplica[],
   { kafka, isLiveCurrent, ids }: KafkaTopicFacts,
 ): { readonly base: KafkaTopic; readonly isLive: boolean; readonly id: string | undefined } {
-  const backedUp = readKafkaTopic(kafka.backup, name)
+  const backupTopic = readKafkaTopic(kafka.backup, name)
   const liveTopic = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
-  const isSame = backedUp?.topic_id === undefined || backedUp.topic_id === liveTopic?.topic_id
-  const id = ids.get(name) ?? (liveTopic && (isSame || kafka.mode === 'merge') ? liveTopic : backedUp)?.topic_id
+  const hasSameId = backupTopic?.topic_id === undefined || backupTopic.topic_id === liveTopic?.topic_id
+  const id = ids.get(name) ?? (liveTopic && (hasSameId || kafka.mode === 'merge') ? liveTopic : backupTopic)?.topic_id
   if (liveTopic && id === liveTopic.topic_id) return { base: liveTopic, isLive: true, id }
-  if (backedUp && id === backedUp.topic_id) return { base: backedUp, isLive: false, id }
+  if (backupTopic && id === backupTopic.topic_id) return { base: backupTopic, isLive: false, id }
   // A topic that was created again may have fewer partitions, and is not expected on a broker that has the old one.
-  const formerTopic = backedUp ?? liveTopic
+  const formerTopic = backupTopic ?? liveTopic
   const { own = [], old = [] } = Object.groupBy(onDisks, ({ topicId }) => (isOtherTopicId(topicId, id) ? 'old' : 'own'))
   const expected = (formerTopic?.partitions[0] ?? []).filter(broker => !old.some(replica => replica.broker === broker))
   // No partition may be left without brokers, even if the list lacks it.
   const firstPartition = own.reduce((min, { partition }) => Math.min(min, partition), maxPartitions)
-  const holders = own.flatMap(({ partition, broker }) => (partition === firstPartition ? [broker] : []))
-  const partitions = { 0: expected.length > 0 ? expected : holders.toSorted((a, b) => a - b) }
+  const holdingBrokers = own.flatMap(({ partition, broker }) => (partition === firstPartition ? [broker] : []))
+  const partitions = { 0: expected.length > 0 ? expected : holdingBrokers.toSorted((a, b) => a - b) }
   return { base: { ...(formerTopic ?? { version: 3 }), partitions }, isLive: false, id }
 }
 
@@ -144,8 +144,8 @@ export function findMostCompleteReplicas(replicas: readonly KafkaReplica[]): rea
 }
 
 /** Returns the brokers of a partition. They differ from `assignment` if it was moved since. */
-function fitAssignmentToDisks(assignment: readonly number[], holders: readonly number[]): readonly number[] {
-  const addedIds = holders.filter(broker => !assignment.includes(broker)).sort((a, b) => a - b)
-  const replacedIds = assignment.filter(broker => !holders.includes(broker)).slice(0, addedIds.length)
-  return [...assignment.filter(broker => !replacedIds.includes(broker)), ...addedIds]
+function fitAssignmentToDisks(assignment: readonly number[], holdingBrokers: readonly number[]): readonly number[] {
+  const addedBrokers = holdingBrokers.filter(broker => !assignment.includes(broker)).sort((a, b) => a - b)
+  const replacedBrokers = assignment.filter(broker => !holdingBrokers.includes(broker)).slice(0, addedBrokers.length)
+  return [...assignment.filter(broker => !replacedBrokers.includes(broker)), ...addedBrokers]
 }

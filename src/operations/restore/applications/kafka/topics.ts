@@ -60,9 +60,9 @@ function chooseSettings(
   id: string | undefined,
 ): 'backup' | 'kept' | 'rebuilt' {
   const { backup, live } = kafka
-  const backedUp = readKafkaTopic(backup, name)
-  if (backup.has(`brokers/topics/${name}`) && !isOtherTopicId(backedUp?.topic_id, id)) return 'backup'
-  const owner = readKafkaTopic(live, name) ?? backedUp
+  const backupTopic = readKafkaTopic(backup, name)
+  if (backup.has(`brokers/topics/${name}`) && !isOtherTopicId(backupTopic?.topic_id, id)) return 'backup'
+  const owner = readKafkaTopic(live, name) ?? backupTopic
   const hasOwn = isLiveKafkaCurrent(kafka) && live.has(`config/topics/${name}`) && !isOtherTopicId(owner?.topic_id, id)
   return hasOwn ? 'kept' : 'rebuilt'
 }
@@ -90,31 +90,31 @@ export function planKafkaTopics(
   const usesList = !isExact && reports.length > 0
   const addedTopics = new Set([...keptInternal, ...(usesList ? listAddedTopics(kafka, replicasByTopic.keys()) : [])])
   const allTopics = [...new Set([...listTopics(backup), ...addedTopics])]
-  const names = allTopics.filter(name => covers(`brokers/topics/${name}`))
+  const coveredTopics = allTopics.filter(name => covers(`brokers/topics/${name}`))
   const configTopics = allTopics.filter(name => covers(`config/topics/${name}`) && !internalTopics.includes(name))
   const listedBrokers = new Set(reports.map(({ broker }) => broker))
   const ids = chooseKafkaTopicIds(
     kafka,
-    usesList ? [...new Set([...names, ...configTopics])] : [],
+    usesList ? [...new Set([...coveredTopics, ...configTopics])] : [],
     replicasByTopic,
     listedBrokers,
   )
   const { kept = [], rebuilt = [] } = Object.groupBy(configTopics, name => chooseSettings(kafka, name, ids.get(name)))
-  const leftovers = [...ids].flatMap(([name, id]) =>
-    (replicasByTopic.get(name) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, id)),
+  const staleReplicas = [...ids].flatMap(([name, chosenId]) =>
+    (replicasByTopic.get(name) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, chosenId)),
   )
   const willRemain = (name: string) => addedTopics.has(name) || getRestoredZnode(kafka, `brokers/topics/${name}`)
   const lostTopics = [...existingTopics].filter(name => covers(`brokers/topics/${name}`) && !willRemain(name)).sort()
   const facts = { kafka, isLiveCurrent, listedBrokers, ids, controllerEpoch }
-  const plans = new Map(
-    (isExact ? [] : names).map(name => [name, planKafkaTopic(name, replicasByTopic.get(name) ?? [], facts)]),
+  const planByTopic = new Map(
+    (isExact ? [] : coveredTopics).map(name => [name, planKafkaTopic(name, replicasByTopic.get(name) ?? [], facts)]),
   )
-  const partitions = [...plans.values()].flatMap(plan => plan.partitions)
-  const followDisks = [...plans].flatMap(([name, { followsDisks }]) =>
+  const partitionPlans = [...planByTopic.values()].flatMap(topicPlan => topicPlan.partitions)
+  const topicsFollowingDisks = [...planByTopic].flatMap(([name, { followsDisks }]) =>
     followsDisks && !rebuilt.includes(name) ? [name] : [],
   )
-  const risks = findLeaderRisks(root, partitions, reports)
-  const mayHideTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
+  const risks = findLeaderRisks(root, partitionPlans, reports)
+  const mayLoseNewTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
   return {
     withMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
       // A lost topic that this restore or its list leaves out may come back with the next one, which takes its
@@ -125,34 +125,34 @@ export function planKafkaTopics(
         !kept.includes(name) &&
         !rebuilt.includes(name),
     ),
-    edits: toEdits(kafka, plans, kept, rebuilt),
+    edits: toEdits(kafka, planByTopic, kept, rebuilt),
     risks,
     notes: [
-      ...describeLeaders(root, partitions, reports),
+      ...describeLeaders(root, partitionPlans, reports),
       ...risks.map(({ description }) => lossNote(description)),
       ...omitFalse<Note>(
-        followDisks.length > 0 &&
-          `These topics get the id, partitions and brokers that are on the disks: ${formatNamesForNote(followDisks)}.`,
+        topicsFollowingDisks.length > 0 &&
+          `These topics get the id, partitions and brokers that are on the disks: ${formatNamesForNote(topicsFollowingDisks)}.`,
         rebuilt.length > 0 &&
           `Topics that are newer than the backup are rebuilt from the disks, with an unlimited retention: ${formatNamesForNote(rebuilt)}.`,
         kept.length > 0 &&
           `Topics that are newer than the backup stay, with their live settings: ${formatNamesForNote(kept)}.`,
         usesList &&
-          names.length > 0 &&
+          coveredTopics.length > 0 &&
           'Topics and partitions that are only on unlisted brokers or folders are not rebuilt.',
         lostTopics.length > 0 &&
           lossNote(
             `${nameKafka(root)} loses ${formatCount(lostTopics.length, 'topic')} that the backup lacks: ${formatNamesForNote(lostTopics)}. The files stay on the brokers.`,
           ),
-        mayHideTopics && lossNote(`${nameKafka(root)} loses all topics that were created since the backup.`),
+        mayLoseNewTopics && lossNote(`${nameKafka(root)} loses all topics that were created since the backup.`),
       ),
     ],
     followUps: omitFalse(
       rebuilt.length > 0 &&
         `Give ${formatShortList(rebuilt)} the right settings and ACLs again, before the disks fill up. Nothing there is deleted or compacted now.`,
-      leftovers.length > 0 &&
-        `Before you start the brokers, move these folders out of log.dirs: ${formatReplicaFolders(leftovers)}. Their topics have other ids now.`,
-      (lostTopics.length > 0 || mayHideTopics) &&
+      staleReplicas.length > 0 &&
+        `Before you start the brokers, move these folders out of log.dirs: ${formatReplicaFolders(staleReplicas)}. Their topics have other ids now.`,
+      (lostTopics.length > 0 || mayLoseNewTopics) &&
         `Before you start the brokers, move the folders of lost topics${lostTopics.length > 0 ? ` (${formatShortList(lostTopics)})` : ''} out of log.dirs. A client may create such a topic again, and the brokers refuse its new id.`,
     ),
   }
@@ -160,33 +160,33 @@ export function planKafkaTopics(
 
 function toEdits(
   kafka: RestoredInstallation,
-  plans: ReadonlyMap<string, KafkaTopicPlan>,
+  planByTopic: ReadonlyMap<string, KafkaTopicPlan>,
   keptTopics: readonly string[],
-  rebuilt: readonly string[],
+  rebuiltTopics: readonly string[],
 ): ZnodeEdits {
   const { root, backup, live, mode, covers } = kafka
-  const [set, keep]: [[string, string][], string[]] = [[], []]
-  for (const [name, { znodes }] of plans) {
-    if (znodes === 'live') keep.push(`brokers/topics/${name}`)
+  const [dataEdits, keptPaths]: [[string, string][], string[]] = [[], []]
+  for (const [topicName, { znodes }] of planByTopic) {
+    if (znodes === 'live') keptPaths.push(`brokers/topics/${topicName}`)
     else
       for (const [path, data] of znodes)
         if (data !== backup.get(path)?.text || (mode === 'merge' && data !== (live.get(path)?.text ?? data)))
-          set.push([path, data])
-    const config = `config/topics/${name}`
-    if (!internalTopics.includes(name) || backup.has(config) || !covers(config)) continue
-    if (live.has(config)) keep.push(config)
-    else set.push([config, encodeKafkaConfig({ 'cleanup.policy': 'compact' })])
+          dataEdits.push([path, data])
+    const configPath = `config/topics/${topicName}`
+    if (!internalTopics.includes(topicName) || backup.has(configPath) || !covers(configPath)) continue
+    if (live.has(configPath)) keptPaths.push(configPath)
+    else dataEdits.push([configPath, encodeKafkaConfig({ 'cleanup.policy': 'compact' })])
   }
-  for (const name of keptTopics) keep.push(`config/topics/${name}`)
-  for (const name of rebuilt) set.push([`config/topics/${name}`, encodeKafkaConfig(keepAllMessages)])
-  const leaveOut = listMatchingPaths(backup, 'brokers/topics/*/partitions/*').filter(path => {
-    const znodes = plans.get(path.split('/')[2] ?? '')?.znodes
+  for (const topicName of keptTopics) keptPaths.push(`config/topics/${topicName}`)
+  for (const name of rebuiltTopics) dataEdits.push([`config/topics/${name}`, encodeKafkaConfig(keepAllMessages)])
+  const leftOutPaths = listMatchingPaths(backup, 'brokers/topics/*/partitions/*').filter(path => {
+    const znodes = planByTopic.get(path.split('/')[2] ?? '')?.znodes
     return znodes !== undefined && znodes !== 'live' && !znodes.has(path) && backup.has(`${path}/state`)
   })
   return {
-    set: set.map(([path, data]) => ({ path: joinZnodePath(root, path), data })),
-    keep: keep.map(path => joinZnodePath(root, path)),
-    leaveOut: leaveOut.map(path => joinZnodePath(root, path)),
+    set: dataEdits.map(([path, data]) => ({ path: joinZnodePath(root, path), data })),
+    keep: keptPaths.map(path => joinZnodePath(root, path)),
+    leaveOut: leftOutPaths.map(path => joinZnodePath(root, path)),
   }
 }
 
@@ -196,15 +196,15 @@ function describeLeaders(
   reports: readonly KafkaLogDirReport[],
 ): readonly string[] {
   const { live = [], disks = [] } = Object.groupBy(partitions, ({ leaderFrom }) => leaderFrom)
-  const leaders = [...Map.groupBy(disks, ({ leader }) => leader)].map(
-    ([leader, group]) => `broker ${leader} leads ${formatShortList(group.map(({ name }) => name))}`,
+  const leaderTexts = [...Map.groupBy(disks, ({ leader }) => leader)].map(
+    ([leader, ledPartitions]) => `broker ${leader} leads ${formatShortList(ledPartitions.map(({ name }) => name))}`,
   )
   const formatListTime = () => new Date(Math.min(...reports.map(({ timeMs }) => timeMs))).toISOString()
   return omitFalse(
     live.length > 0 &&
       `${nameKafka(root)} keeps the live leaders, in-sync replicas and epochs of ${formatCount(live.length, 'partition')}.`,
     disks.length > 0 &&
-      `${nameKafka(root)} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${formatListTime()}: ${formatNamesForNote(leaders, '; ')}.`,
+      `${nameKafka(root)} gets new leader epochs for ${formatCount(disks.length, 'partition')}, and as leaders the most complete replicas of ${formatListTime()}: ${formatNamesForNote(leaderTexts, '; ')}.`,
   )
 }
 
@@ -215,25 +215,25 @@ function findLeaderRisks(
 ): readonly ApplicationRisk[] {
   const hasReports = reports.length > 0
   const { unknownKafkaLeaders, missingKafkaReplicas } = applicationRisks
-  const list = (subset: readonly KafkaPartitionPlan[]) =>
-    `${formatCount(subset.length, 'partition')} of ${nameKafka(root)} (${formatShortList(subset.map(({ name }) => name))})`
-  const completeList = reports.some(({ source }) => source)
+  const formatPartitions = (partitionSubset: readonly KafkaPartitionPlan[]) =>
+    `${formatCount(partitionSubset.length, 'partition')} of ${nameKafka(root)} (${formatShortList(partitionSubset.map(({ name }) => name))})`
+  const listSuggestions = reports.some(({ source }) => source)
     ? ['add the brokers and folders that are missing to --kafka-brokers']
     : [
         prefixSuggestion('in place of the list, ', kafkaBrokersSuggestion),
         suggest`or, for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`,
       ]
-  const guessedLeaders = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
+  const guessedPartitions = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
   const partial = partitions.filter(({ missingBrokers }) => missingBrokers.length > 0)
-  const brokers = [...new Set(partial.flatMap(({ missingBrokers }) => missingBrokers))].map(id => `broker ${id}`)
-  const ifDisksAreLost = suggest`or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`
+  const brokerLabels = [...new Set(partial.flatMap(({ missingBrokers }) => missingBrokers))].map(id => `broker ${id}`)
+  const acceptSuggestion = suggest`or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`
   const omitted = new Map(reports.flatMap(({ source }) => (source?.omitted ? [[source.host, source.omitted]] : [])))
   const risks: readonly (ApplicationRisk | false)[] = [
-    guessedLeaders.length > 0 && {
+    guessedPartitions.length > 0 && {
       name: unknownKafkaLeaders,
-      description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${list(guessedLeaders)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
+      description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${formatPartitions(guessedPartitions)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       suggestions: [
-        ...(hasReports ? completeList : listKafkaReplicasSuggestions),
+        ...(hasReports ? listSuggestions : listKafkaReplicasSuggestions),
         ...omitFalse(
           hasReports && 'or, if the topic was deleted before the backup, move what is left of it out of log.dirs',
         ),
@@ -245,13 +245,13 @@ function findLeaderRisks(
     },
     partial.length > 0 && {
       name: missingKafkaReplicas,
-      description: `The list lacks the replicas on ${formatShortList(brokers)} of ${list(partial)}. Messages that are only there would be deleted.`,
-      suggestions: [...completeList, ifDisksAreLost],
+      description: `The list lacks the replicas on ${formatShortList(brokerLabels)} of ${formatPartitions(partial)}. Messages that are only there would be deleted.`,
+      suggestions: [...listSuggestions, acceptSuggestion],
     },
-    ...[...omitted].map(([host, paths]) => ({
+    ...[...omitted].map(([host, omittedDirs]) => ({
       name: missingKafkaReplicas,
-      description: `The log.dirs on ${host} also have ${formatShortList(paths)}, which --kafka-brokers lacks. Topics that are only there would be lost.`,
-      suggestions: [...completeList, ifDisksAreLost],
+      description: `The log.dirs on ${host} also have ${formatShortList(omittedDirs)}, which --kafka-brokers lacks. Topics that are only there would be lost.`,
+      suggestions: [...listSuggestions, acceptSuggestion],
     })),
   ]
   return risks.filter(risk => risk !== false)

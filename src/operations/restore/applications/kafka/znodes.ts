@@ -33,8 +33,8 @@ const producerIdBlockSchema = z.object({ block_end: z.string().regex(/^\d{1,19}$
 export function readLastProducerId(znodes: ApplicationZnodes): bigint | undefined {
   const znode = znodes.get('latest_producer_id_block')
   if (znode?.text === '') return -1n
-  const end = parseJson(producerIdBlockSchema, znode)?.block_end
-  return end === undefined ? undefined : BigInt(end)
+  const blockEnd = parseJson(producerIdBlockSchema, znode)?.block_end
+  return blockEnd === undefined ? undefined : BigInt(blockEnd)
 }
 
 const restoredBlockSchema = z.object({ broker: z.literal(-1) })
@@ -66,8 +66,8 @@ export const readKafkaConfig = (znode: ApplicationZnode | undefined): KafkaConfi
 export const encodeKafkaConfig = (config: KafkaConfig): string => JSON.stringify({ version: 1, config })
 
 export function isSameKafkaCluster({ backup, live }: RestoredInstallation): boolean {
-  const id = readKafkaClusterId(backup)
-  return id === undefined || id === readKafkaClusterId(live)
+  const backupClusterId = readKafkaClusterId(backup)
+  return backupClusterId === undefined || backupClusterId === readKafkaClusterId(live)
 }
 
 /** True if the live tree is the one that the brokers used last, and not a new or an older one. */
