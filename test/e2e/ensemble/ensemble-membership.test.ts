@@ -1,7 +1,10 @@
 // @module-tag extended
 // `node add`, `remove` and `replace` on real servers, while a client counts its writes.
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { labUnavailable } from '../../lab/lab.ts'
+import { servedChildren, writeTo } from '../../lab/load/load.ts'
+import { create, remove } from '../../lab/load/writer.ts'
 import { unless } from '../../utils/needs.ts'
 import { onNode } from '../helpers/lab-cluster.ts'
 import { type MembershipScene, openMembershipScene, superUserSetting } from '../helpers/membership.ts'
@@ -31,7 +34,7 @@ describe.for([
     }
     beforeAll(async () => {
       scene = await openMembershipScene(6, 'zk1', { ...layout, settings: [...layout.settings] })
-      await onNode(scene.lab, 'zk1', 'zkcli create /note from-the-single-server')
+      await writeTo(scene.first, create('/shop'), create('/shop/before'))
     })
     afterAll(() => scene?.close())
 
@@ -87,13 +90,13 @@ describe.for([
 
     test('a backup of the single server still restores', async () => {
       const [, ...survivors] = members
-      await onNode(scene.lab, 'zk1', 'zkcli set /note later')
+      await writeTo(scene.first, remove('/shop/before'), create('/shop/later'))
       const restore = `restore ${scene.operator.runs()[0]} --only zookeeper --confirm`
       const [confirmation] = /lab@zk\d/.exec(await scene.type(10, `${restore} lab`)) ?? []
       await scene.type(0, `${restore} ${confirmation}`)
       await scene.type(0, 'check zookeeper-quorum')
       for (const name of ['zk1', ...survivors])
-        expect(await onNode(scene.lab, name, 'zkcli get /note')).toContain('from-the-single-server')
+        expect(await servedChildren(scene.ensemble, name, '/shop')).toEqual(['/shop/before'])
     })
   })
 })
