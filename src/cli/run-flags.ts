@@ -44,7 +44,7 @@ export const windowFlag = {
 }
 
 export const runExitCodesHelp =
-  'Exits with 10 or 11 if it is refused, and with 20 to 24 if it pauses. See "Exit codes" in the manual.'
+  'Exits with 10 or 11 if it is refused, and with 20 to 25 if it pauses. See "Exit codes" in the manual.'
 
 /** Builds the `--accept` and `--reason` flags. `riskNames` lists the allowed risks, if there are only a few. */
 export const buildAcceptRiskFlags = (riskNames?: readonly string[]) => ({

@@ -1,4 +1,5 @@
 // Compares the settings that a run keeps in its plan with the cluster file as it is now.
+
 import { redactUrl } from '../base/redact-url.ts'
 import { formatDuration } from '../cluster/config/duration.ts'
 import type { ClusterFile } from '../cluster/config/schema.ts'
@@ -8,6 +9,7 @@ import { isOptionalStepFinishedOrFailed } from '../engine/resume-point.ts'
 import type { RunState } from '../engine/state.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { listRollingParts } from '../plan/estimate.ts'
+import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type CheckData, listTopLevelSteps } from '../plan/types.ts'
 import { findUpgradeScriptInPlan } from './membership.ts'
 
@@ -45,7 +47,7 @@ function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): re
     ['upgrade.agents.atMost', rollout.atMost, agents.atMost],
     ['upgrade.agents.canaries', rollout.canaries, agents.canaries],
     // A restart has no soak.
-    ...(findUpgradeScriptInPlan(plan)
+    ...(findUpgradeScriptInPlan(plan) || getRunbookTraits(plan).patchesHosts
       ? [['upgrade.agents.soak', formatDuration(rollout.soak), formatDuration(durationToSeconds(agents.soak))] as const]
       : []),
     ['upgrade.agents.failures', rollout.budget.failures, agents.failures],

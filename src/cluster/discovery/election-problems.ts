@@ -187,7 +187,7 @@ async function findListenerProblems(
     return [
       {
         message: `ZooKeeper on ${node} serves, but does not listen on its election port ${electionPort}`,
-        remedy: suggest`restart it:  dcosctl node restart ${node}`,
+        remedy: suggest`restart it:  dcosctl node restart ${node} --reason '…'`,
       },
     ]
   // A proxy in front of the server, such as Docker's, always has both ports.
@@ -258,7 +258,7 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
 }
 
 const suggestCorrectingFlags = (node: NodeName, variable: string): Suggestion =>
-  suggest`correct ${variable} on ${node}, then restart it:  dcosctl node restart ${node}`
+  suggest`correct ${variable} on ${node}, then restart it:  dcosctl node restart ${node} --reason '…'`
 
 const groupBy = <T>(items: readonly T[], getKey: (item: T) => unknown) =>
   [...Map.groupBy(items, item => JSON.stringify(getKey(item))).values()].flatMap(group =>

@@ -65,7 +65,7 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
   if (upgradePlan.madeFrom.archive === null)
     throw refusedError(
       `Run ${run} has used your install command, so dcosctl has not kept the old programs.`,
-      suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER`,
+      suggest`install them again on one member at a time, and then:  dcosctl node restart MEMBER --reason '…'`,
     )
   const changedMembers = listChangedMembers(upgradePlan, state)
   const memberRollbacks: MemberRollback[] = []

@@ -25,6 +25,7 @@ import { readLockFromFirstServingMember } from '../../cluster/lock/session.ts'
 import type { NodeService } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { AcceptedRisk, NodeName } from '../../plan/types.ts'
+import { addSkippedAgentsNote } from '../upgrade/skipped-agents.ts'
 import { planTaskLoss, type TaskLossFlags } from '../upgrade/task-loss.ts'
 import { type NodeSelection, resolveNodeSelection } from './choose-nodes.ts'
 
@@ -87,7 +88,7 @@ export async function planNodeRestart(
     accepted: [...acceptedRisks, ...taskLoss.accepted],
     tasks: taskLoss.tasks,
   })
-  return addTimeEstimates(plan)
+  return addTimeEstimates(flags.agents ? await addSkippedAgentsNote(ctx, plan) : plan)
 }
 
 /** Refuses to restart an agent that Mesos rejects, because a restart doesn't help it. @throws DcosctlError REFUSED */

@@ -67,7 +67,9 @@ async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: Want
   const usesTlsPort = Number(diskSettings.get('secureClientPort')) === getEnsembleMember(ctx, node).clientPort
   for (const { key, from } of changes) {
     if (usesTlsPort && key.startsWith('secureClientPort'))
-      throw refusedError(`dcosctl itself uses the ${key} of ${node}, and this command does not edit the cluster file.`)
+      throw refusedError(
+        `dcosctl itself uses the ${key} of ${node}, and this command can't change it in the cluster file.`,
+      )
     if (!settingValueSchema.safeParse(from).success)
       throw refusedError(
         `On ${node}, ${key} has characters that a rollback could not write back.`,

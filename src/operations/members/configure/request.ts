@@ -21,7 +21,7 @@ const refusedKeys: readonly (readonly [RegExp, string])[] = [
     /^(server\.|group|weight|(dynamicConfigFile|peerType|oraclePath|standaloneEnabled)$)/,
     'decides which servers are a quorum. Use `dcosctl node add`, `remove` or `replace`',
   ],
-  [/^(clientPort|clientPortAddress)$/, 'is in the cluster file too, which this command does not edit'],
+  [/^(clientPort|clientPortAddress)$/, 'is in the cluster file too, where this command does not change it'],
   [/^jute\.maxbuffer$/, 'has no effect in zoo.cfg, only as an option of Java'],
 ]
 

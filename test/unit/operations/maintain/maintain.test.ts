@@ -7,6 +7,7 @@ import { addTimeEstimates } from '../../../../src/cluster/discovery/estimates.ts
 import { invalidateRequestCache } from '../../../../src/cluster/discovery/request-cache.ts'
 import * as journalFile from '../../../../src/engine/journal-file.ts'
 import type { StepContext } from '../../../../src/engine/ports.ts'
+import { createInitialRunState } from '../../../../src/engine/state.ts'
 import * as sdk from '../../../../src/operations/frameworks/plans-complete.ts'
 import {
   canLoseTasksCheck,
@@ -17,10 +18,12 @@ import { listLaggingPartitions } from '../../../../src/operations/maintain/kafka
 import type { MaintainFlags } from '../../../../src/operations/maintain/request.ts'
 import { rebootNodeHandler } from '../../../../src/operations/maintain/steps.ts'
 import { listObstacles, type Workload } from '../../../../src/operations/maintain/workloads.ts'
+import { planNodeRestart } from '../../../../src/operations/nodes/plan-restart.ts'
 import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
 import { gateChecks } from '../../../../src/runs/checks.ts'
 import { chooseNextNode } from '../../../../src/runs/choose-node.ts'
 import { getRolloutStrategy } from '../../../../src/runs/rollout-strategy.ts'
+import { describeSettingsDrift } from '../../../../src/runs/settings-drift.ts'
 import { type FakeContext, fakeContext } from '../../../utils/fake-world.ts'
 import { scratch } from '../../../utils/scratch.ts'
 
@@ -291,6 +294,22 @@ describe('the plan', () => {
     expect(rolloutOf(planned).lanes.map(({ node }) => node)).toEqual(['a2', 'a3', 'a4'])
     expect(planned.notes).toContain('Skipped, because out of service and unreachable: a1.')
     await expect(plan(fake, { agents: false, names: ['a1'] })).rejects.toThrow("a1 can't be reached")
+  })
+
+  test('a restart also names the agent that it skips', async () => {
+    const fake = cluster()
+    fake.lost.push({ id: 'S9', since: '2026-11-20T02:11:00Z', deactivated: true })
+    const planned = await planNodeRestart(fake.ctx, { names: [], masters: false, agents: true, reason: 'test' }, 'ann')
+    expect(planned.reportNotes).toEqual([expect.stringMatching(/^Skipped, .*S9/)])
+  })
+
+  test('keeps its soak, and says so once the cluster file has another', async () => {
+    const planned = await plan(cluster([], { soak: '1m' }))
+    const by = { user: 'ann', host: 'desk', pid: 1, token: 1 }
+    const state = createInitialRunState({ event: 'run-started', run: 'r1', plan: planned, by })
+    expect(describeSettingsDrift(state, cluster([], { soak: '2m' }).ctx.file)).toEqual([
+      'The run uses 1 min as upgrade.agents.soak; the cluster file has 2 min.',
+    ])
   })
 
   test('says that the reboot of its jump host cuts dcosctl off', async () => {
