@@ -94,7 +94,7 @@ const varying: readonly (readonly [RegExp, string])[] = [
   [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, 'UUID'],
   [/\b[0-9a-f]{32,}\b/g, 'DIGEST'],
   [/SHA256:[\w+/]{43}/g, 'FINGERPRINT'],
-  [/\bssh-ed25519 [\w+/=]+/g, 'KEY'],
+  [/\bssh-ed25519\s+[\w+/=]+/g, 'KEY'],
   [/\bage1\w{58}/g, 'KEY'],
   [/\bconfig-([\d.]+)-[0-9a-f]{8}/g, 'config-$1'],
   [/\bpositions \d+ to \d+/g, 'POSITIONS'],
