@@ -1,9 +1,11 @@
 // Masters are lost, and their new machines have other addresses.
 // @module-tag extended
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { databasesMissing } from '../../lab/cockroach-program.ts'
 import { untilDatabasesServe } from '../../lab/databases.ts'
+import { until } from '../../lab/deadline.ts'
 import { type Lab, labUnavailable } from '../../lab/lab.ts'
 import { bestMesos } from '../../lab/real-mesos/install.ts'
 import { unless } from '../../utils/needs.ts'
@@ -80,6 +82,24 @@ describe(`with ${bestMesos()} Mesos and a static list`, needs, () => {
     const fingerprint = await site.lose('m3')
 
     await type(`node trust m3 ${fingerprint}`)
+    // If m3 has led, the others take over only once its sessions have expired.
+    await until(
+      'the others have elected leaders',
+      90,
+      async () =>
+        (
+          await site.operator.dcosctl([
+            'node',
+            'reinstall',
+            'm3',
+            '--accept',
+            'empty-machine',
+            '--reason',
+            'test',
+            '--plan',
+          ])
+        ).exit === 0,
+    )
     await type('node reinstall m3 --accept empty-machine --reason test --confirm lab')
 
     await untilDatabasesServe(site.lab)
