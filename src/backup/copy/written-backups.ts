@@ -1,10 +1,12 @@
 // Remembers on this host which backup it last wrote to each store.
+
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { ignoreMissing } from '../../base/errors.ts'
 import { writeFileAtomically } from '../../base/files/atomic-write.ts'
 import type { BackupStoreContext } from '../../cluster/context/cluster-context.ts'
+import { listTopLevelParts } from '../../plan/types.ts'
 import { isBackupId } from '../../store/manifest.ts'
 
 const backupNameSchema = z.string().refine(isBackupId)
@@ -81,7 +83,7 @@ export async function findBackupWrittenByOlderDcosctl(
   const { readRun } = await import('../../engine/runs.ts')
   const { backup } = legacyRecord.lastSuccess
   const listedRun = await readRun(join(ctx.stateFolder, 'runs'), backup)
-  const parts = 'state' in listedRun ? listedRun.state.plan.stages.flatMap(stage => stage.parts) : []
+  const parts = 'state' in listedRun ? listTopLevelParts(listedRun.state.plan) : []
   const wentThere = parts.some(part => part.kind === 'step' && 'store' in part.action && part.action.store === location)
   return wentThere ? backup : undefined
 }

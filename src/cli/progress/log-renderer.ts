@@ -4,7 +4,7 @@
 import { toPrintableLine } from '../../base/text/one-line.ts'
 import { escapeControlCharacters } from '../../base/text/terminal.ts'
 import type { TimestampedRunEvent } from '../../engine/events.ts'
-import type { PartId, RollingPart } from '../../plan/types.ts'
+import { listTopLevelParts, type PartId, type RollingPart } from '../../plan/types.ts'
 import { describeRunEvent } from './describe-event.ts'
 import type { RunRenderer, WriteText } from './renderer.ts'
 import { createTimeLeftEstimator } from './time-left.ts'
@@ -27,7 +27,7 @@ export function createLogRenderer(writeRaw: WriteText): RunRenderer {
     estimator.handleEvent(event)
     if (event.event !== 'run-started') return
     partLabels = getPartLabels(event.plan)
-    const planParts = event.plan.stages.flatMap(stage => stage.parts)
+    const planParts = listTopLevelParts(event.plan)
     rollingPartById = new Map(planParts.flatMap(part => (part.kind === 'rolling' ? [[part.id, part]] : [])))
     const nameLengths = [...partLabels.values()].map(({ lane, stage }) => (lane?.node ?? stage).length)
     scopeWidth = nameLengths.reduce((maxWidth, name) => Math.max(maxWidth, Math.min(name, maxColumnWidth)), scopeWidth)

@@ -80,11 +80,11 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
 
 type DcosLane = Lane<Action, Check>
 
-const listChecks = ({ parts }: DcosLane): readonly Check[] =>
+const listLaneChecks = ({ parts }: DcosLane): readonly Check[] =>
   parts.flatMap(part => (part.kind === 'gate' ? part.check : []))
-const findTaskCheck = (lane: DcosLane) => listChecks(lane).find(check => check.ask === 'can-lose-tasks')
+const findTaskCheck = (lane: DcosLane) => listLaneChecks(lane).find(check => check.ask === 'can-lose-tasks')
 const listServices = (lane: DcosLane): readonly string[] =>
-  listChecks(lane).flatMap(check => (check.ask === 'plans-complete' ? check.app : []))
+  listLaneChecks(lane).flatMap(check => (check.ask === 'plans-complete' ? check.app : []))
 
 /**
  * Returns a function that says why an agent must wait for the other busy ones. What would keep it waiting without

@@ -11,7 +11,7 @@ import type { Lane, NodeName, Step } from '../../plan/types.ts'
 const listLanes = ({ plan, dropped }: RunState): readonly Lane[] =>
   listRollouts(plan).flatMap(({ lanes }) => lanes.filter(({ node }) => !dropped.has(node)))
 
-const listSteps = ({ parts }: Lane): readonly Step[] => parts.filter(part => part.kind === 'step')
+const listLaneSteps = ({ parts }: Lane): readonly Step[] => parts.filter(part => part.kind === 'step')
 
 export interface HostChange {
   readonly node: NodeName
@@ -23,7 +23,7 @@ export function listHostChanges(state: RunState): readonly HostChange[] {
   return listLanes(state).flatMap(lane => {
     const hostChangesGate = lane.parts.find(part => part.kind === 'gate' && part.check.ask === 'host-changes')
     const verdict = hostChangesGate && state.gates.get(hostChangesGate.id)?.verdict
-    const rebooted = listSteps(lane).some(({ id, action }) => action.do === 'reboot-node' && state.names.has(id))
+    const rebooted = listLaneSteps(lane).some(({ id, action }) => action.do === 'reboot-node' && state.names.has(id))
     return verdict?.well ? { node: lane.node, rebooted, changes: verdict.saw } : []
   })
 }
@@ -43,8 +43,10 @@ export function listNodesOutOfService(state: RunState) {
     isPutBackStep: (step: Step) => boolean,
   ): readonly NodeName[] =>
     lanes
-      .filter(lane => listSteps(lane).some(step => isTakeOutStep(step) && hasStepBegun(step)))
-      .filter(lane => listSteps(lane).some(step => isPutBackStep(step) && state.steps.get(step.id)?.is !== 'finished'))
+      .filter(lane => listLaneSteps(lane).some(step => isTakeOutStep(step) && hasStepBegun(step)))
+      .filter(lane =>
+        listLaneSteps(lane).some(step => isPutBackStep(step) && state.steps.get(step.id)?.is !== 'finished'),
+      )
       .map(({ node }) => node)
   const drainedNodes = listNodes(
     listLanes(state),

@@ -83,24 +83,10 @@ describe(`with ${bestMesos()} Mesos and a static list`, needs, () => {
 
     await type(`node trust m3 ${fingerprint}`)
     // If m3 has led, the others take over only once its sessions have expired.
-    await until(
-      'the others have elected leaders',
-      90,
-      async () =>
-        (
-          await site.operator.dcosctl([
-            'node',
-            'reinstall',
-            'm3',
-            '--accept',
-            'empty-machine',
-            '--reason',
-            'test',
-            '--plan',
-          ])
-        ).exit === 0,
-    )
-    await type('node reinstall m3 --accept empty-machine --reason test --confirm lab')
+    const reinstall = 'node reinstall m3 --accept empty-machine --reason test'
+    const canPlan = async () => (await site.operator.dcosctl(`${reinstall} --plan`.split(' '))).exit === 0
+    await until('the others have elected leaders', 90, canPlan)
+    await type(`${reinstall} --confirm lab`)
 
     await untilDatabasesServe(site.lab)
     expect((await site.readDatabases()).keys).toEqual(['old', 'old', 'old'])

@@ -4,7 +4,7 @@ import { basename } from 'node:path/posix'
 import type { RunState } from '../../../engine/state.ts'
 import { type RestoredDataKind, restoredDataKindSchema } from '../../../plan/actions.ts'
 import { getRunbookTraits } from '../../../plan/runbooks.ts'
-import type { DuringBlock } from '../../../plan/types.ts'
+import { type DuringBlock, listTopLevelParts } from '../../../plan/types.ts'
 import {
   getDefaultSwappedServiceAndFolders,
   getSwapDataFolder,
@@ -15,7 +15,7 @@ import {
 /** Returns the explanation, or undefined if the run swaps no data. */
 export function describeSwapOutcome(runState: RunState): string | undefined {
   const { plan, blocks, run } = runState
-  const duringBlock = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
+  const duringBlock = listTopLevelParts(plan).find(part => part.kind === 'during')
   const swap = duringBlock?.kind === 'during' ? duringBlock.parts.find(part => part.kind === 'step') : undefined
   const dataKind = swap?.kind === 'step' && 'what' in swap.action ? asReplacedData(swap.action.what) : undefined
   if (duringBlock?.kind !== 'during' || !swap || !dataKind) return undefined
