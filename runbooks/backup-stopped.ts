@@ -19,14 +19,14 @@ import {
 
 export interface StopAndCopyBackupOptions extends BackupPlanOptions {
   readonly timing: { readonly cluster: GateTiming; readonly master: GateTiming }
-  readonly accepted: readonly AcceptedRisk[]
+  readonly acceptedRisks: readonly AcceptedRisk[]
 }
 
 export function buildStopAndCopyBackupPlan(
   facts: ClusterFactsWithoutAgents,
   options: StopAndCopyBackupOptions,
 ): DcosPlan {
-  const { timing, accepted } = options
+  const { timing, acceptedRisks } = options
   const masterNames = facts.masters.map(({ name }) => name)
   const objects = planBackupObjects(facts, 'files').map(asStopped)
   const getSourceNode = (kind: PlannedBackupObject['what']) => objects.find(object => object.what === kind)?.from ?? ''
@@ -48,7 +48,7 @@ export function buildStopAndCopyBackupPlan(
           stopNote('There is only one master: DC/OS is unavailable meanwhile. Running tasks keep running.'),
       ),
     ),
-    accepted,
+    accepted: acceptedRisks,
     stages: nonEmptyStages(
       stage('preflight', 'Check that the store is writable', [storeWritableGate(options.store, timing.cluster)]),
       stage('zookeeper', `Stop ZooKeeper on ${zookeeperFollower} and copy its files`, [

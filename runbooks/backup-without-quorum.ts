@@ -57,7 +57,7 @@ export function buildNoQuorumBackupPlan(
   const readableMembers = members.filter(hasReadableMemberDisk)
   const [bestMember, ...otherMembers] = readableMembers
   const unreadableMembers = members.flatMap(member => (hasReadableMemberDisk(member) ? [] : [member]))
-  const masters = members.map(({ name }) => name).toSorted(compareNamesNaturally)
+  const masterNames = members.map(({ name }) => name).toSorted(compareNamesNaturally)
   const absent = [...skippedItems, ...unreadableMembers.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
   const objects = keepItemsSupportedByCluster(facts, listOfflineObjects(readableMembers))
   const isLockRiskAccepted = isAccepted(options.accepted, 'no-majority-lock')
@@ -91,7 +91,7 @@ export function buildNoQuorumBackupPlan(
         gate(
           'zookeeper-at-rest',
           `${zookeeperProblem}, and its files can be read on a ${nodeNoun}`,
-          { ask: 'zookeeper-at-rest', masters },
+          { ask: 'zookeeper-at-rest', masters: masterNames },
           timing,
         ),
       ]),
@@ -114,10 +114,10 @@ function listOfflineObjects(
 ): readonly WithRequiredClusterFeature<PlannedBackupObject>[] {
   const [bestNode, ...otherNodes] = readableMembers.map(({ name }) => name)
   if (bestNode === undefined) return []
-  const orElse = otherNodes.length > 0 ? { orElse: otherNodes } : {}
+  const fallbacks = otherNodes.length > 0 ? { orElse: otherNodes } : {}
   return [
-    { name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: bestNode, ...orElse },
-    { name: `replicated-log/${bestNode}.tar`, what: 'replicated-logs', from: bestNode, ...orElse, needs: 'mesos' },
+    { name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: bestNode, ...fallbacks },
+    { name: `replicated-log/${bestNode}.tar`, what: 'replicated-logs', from: bestNode, ...fallbacks, needs: 'mesos' },
     ...[bestNode, ...otherNodes]
       .toSorted(compareNamesNaturally)
       .map((name): PlannedBackupObject => ({ name: `nodes/${name}.tar`, what: 'node-files', from: name })),

@@ -38,12 +38,12 @@ export interface BackupPlanOptions {
 
 /** What a backup locks if it can't have its usual lock. */
 export interface BackupLockFallback {
-  readonly lockOn: 'disks' | 'nothing'
+  readonly lockTarget: 'disks' | 'nothing'
   readonly reason: string
 }
 
-export const formatLockFallbackNote = ({ lockOn, reason }: BackupLockFallback): string =>
-  lockOn === 'disks'
+export const formatLockFallbackNote = ({ lockTarget, reason }: BackupLockFallback): string =>
+  lockTarget === 'disks'
     ? `The lock is on the disks, because ZooKeeper refuses it (${reason}).`
     : `No lock keeps other runs out, and the manifest says so: ${reason}.`
 
@@ -57,9 +57,9 @@ export interface OnlineBackupOptions extends BackupPlanOptions {
 
 export interface ClusterFactsForBackup extends Pick<ClusterFacts, 'cluster' | 'masters' | 'holds'> {
   /** Services that still have no leader after waiting. Data that only the leader has is left out. */
-  readonly leaderless?: readonly LeaderService[]
+  readonly leaderlessServices?: readonly LeaderService[]
   /** The services listed in `leaderless` whose leader is unknown because they require a login. */
-  readonly behindLogin?: readonly LeaderService[]
+  readonly servicesBehindLogin?: readonly LeaderService[]
 }
 
 type LeaderService = 'mesos' | 'marathon' | 'metronome'
@@ -74,30 +74,30 @@ export function buildOnlineBackupPlan(
 ): DcosPlan {
   const { method, unavailable = [] } = options
   const liveNodes = [...facts.masters, ...unavailable.filter(({ isInQuorum }) => isInQuorum)].map(({ name }) => name)
-  const gapNotes = listMissingLeaderData(facts, unavailable).map(
+  const missingPartNotes = listMissingLeaderData(facts, unavailable).map(
     ({ what, why }) => `Not included: ${what}, because ${why}.`,
   )
   return buildOnlinePlan(
-    { cluster: facts.cluster, liveNodes, unavailable, gapNotes },
+    { cluster: facts.cluster, liveNodes, unavailable, missingPartNotes },
     { ...options, ...planContents(facts, method, unavailable) },
     timing,
   )
 }
 
 export function buildEnsembleBackupPlan(
-  { cluster, from, orElse, notCopied = [], unavailable }: EnsembleBackupSources,
+  { cluster, from, orElse, uncopyableMembers = [], unavailable }: EnsembleBackupSources,
   options: OnlineBackupOptions,
   timing: GateTiming,
 ): DcosPlan {
-  const liveNodes = [from, ...orElse, ...notCopied]
+  const liveNodes = [from, ...orElse, ...uncopyableMembers]
   const reachedNodes = [...liveNodes, ...unavailable.filter(({ isReached }) => isReached).map(({ name }) => name)]
-  const objects = [
+  const backupObjects = [
     planZookeeperBackupObject(options.method, { from, orElse }),
     ...reachedNodes.toSorted(compareNamesNaturally).map(nodeFilesObject),
   ]
   return buildOnlinePlan(
-    { cluster, liveNodes, unavailable, gapNotes: [] },
-    { ...options, objects, absent: listUnreachableFiles(unavailable) },
+    { cluster, liveNodes, unavailable, missingPartNotes: [] },
+    { ...options, objects: backupObjects, absent: listUnreachableFiles(unavailable) },
     timing,
   )
 }
@@ -107,10 +107,10 @@ export function buildConnectionStringBackupPlan(
   options: Omit<OnlineBackupOptions, 'method'>,
   timing: GateTiming,
 ): DcosPlan {
-  const objects = [planZookeeperBackupObject('api', { from, orElse })]
+  const backupObjects = [planZookeeperBackupObject('api', { from, orElse })]
   return buildOnlinePlan(
-    { cluster, liveNodes: [from, ...orElse], unavailable, gapNotes: [] },
-    { ...options, method: 'api', isWithoutSsh: true, objects, absent: [] },
+    { cluster, liveNodes: [from, ...orElse], unavailable, missingPartNotes: [] },
+    { ...options, method: 'api', isWithoutSsh: true, objects: backupObjects, absent: [] },
     timing,
   )
 }
@@ -118,28 +118,28 @@ export function buildConnectionStringBackupPlan(
 interface OnlineBackupTarget extends Pick<EnsembleBackupSources, 'cluster' | 'unavailable'> {
   readonly liveNodes: readonly NodeName[]
   /** Plan notes about the parts that the backup leaves out. */
-  readonly gapNotes: readonly string[]
+  readonly missingPartNotes: readonly string[]
 }
 
 function buildOnlinePlan(
-  { cluster, liveNodes, unavailable, gapNotes }: OnlineBackupTarget,
+  { cluster, liveNodes, unavailable, missingPartNotes }: OnlineBackupTarget,
   options: OnlineBackupOptions & PlannedBackupContents,
   timing: GateTiming,
 ): DcosPlan {
   const unreachedNodes = filterUnreachable(unavailable).map(({ name }) => name)
   const { comparison, lockFallback } = options
-  const objects = comparison
+  const backupObjects = comparison
     ? options.objects.map(backupObject => preferMajoritySources(backupObject, comparison))
     : options.objects
   const disagreementNotes = comparison && hasDivergedMembers(comparison) ? [formatSourceNote(comparison)] : []
   const reportNotes = [
     ...unavailable.map(({ name, reason }) => `${name} is not used as a source: ${reason}`),
-    ...gapNotes,
+    ...missingPartNotes,
   ]
   return {
     format: 1,
     runbook: 'backup',
-    lock: lockFallback ? fallbackLockKinds[lockFallback.lockOn] : 'reading',
+    lock: lockFallback ? fallbackLockKinds[lockFallback.lockTarget] : 'reading',
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
@@ -153,15 +153,15 @@ function buildOnlinePlan(
     accepted: [],
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(liveNodes, timing, unreachedNodes)]),
-      stage('backup', 'Take the backup', buildBackupSteps({ ...options, objects }, timing)),
+      stage('backup', 'Take the backup', buildBackupSteps({ ...options, objects: backupObjects }, timing)),
     ),
   }
 }
 
 function preferMajoritySources(object: PlannedBackupObject, comparison: MemberComparison): PlannedBackupObject {
   if (!object.orElse || (object.what !== 'zookeeper-files' && object.what !== 'zookeeper-znodes')) return object
-  const [from = object.from, ...orElse] = sortMembersByAgreement([object.from, ...object.orElse], comparison)
-  return { ...object, from, orElse }
+  const [sourceNode = object.from, ...fallbacks] = sortMembersByAgreement([object.from, ...object.orElse], comparison)
+  return { ...object, from: sourceNode, orElse: fallbacks }
 }
 
 const formatSourceNote = (comparison: MemberComparison): string =>
@@ -203,15 +203,15 @@ const leaderOnlyData: { readonly [L in LeaderService]: ComponentAbsentFromBackup
 }
 
 function listMissingLeaderData(
-  { leaderless = [], behindLogin = [] }: ClusterFactsForBackup,
+  { leaderlessServices = [], servicesBehindLogin = [] }: ClusterFactsForBackup,
   downMasters: readonly UnavailableMaster[],
 ): readonly ComponentAbsentFromBackup[] {
   const unreachedNodes = filterUnreachable(downMasters).map(({ name }) => name)
   const unreachedLeaderReason = `the leader may be ${unreachedNodes.join(' or ')}, which can't be reached`
-  return leaderless.map(service => ({
+  return leaderlessServices.map(service => ({
     ...leaderOnlyData[service],
     ...(unreachedNodes.length > 0 && { why: unreachedLeaderReason }),
-    ...(behindLogin.includes(service) && { why: 'the service requires a login' }),
+    ...(servicesBehindLogin.includes(service) && { why: 'the service requires a login' }),
   }))
 }
 
@@ -226,16 +226,16 @@ const controlHostObjects = ({
     what: 'cluster-file',
     from: 'control-host',
     ...(purpose && { purpose }),
-    ...(lockFallback?.lockOn === 'nothing' && { withoutLock: lockFallback.reason }),
+    ...(lockFallback?.lockTarget === 'nothing' && { withoutLock: lockFallback.reason }),
   },
   ...(isWithoutSsh ? [] : [{ name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' } as const]),
 ]
 
 /** Returns the object with the hosts' settings, of those masters whose files are copied. */
 function nodeFactsObjects(backupObjects: readonly PlannedBackupObject[]): readonly PlannedBackupObject[] {
-  const [from, ...orElse] = backupObjects.flatMap(object => (object.what === 'node-files' ? [object.from] : []))
-  if (from === undefined) return []
-  return [{ name: 'nodes/facts.json', what: 'node-facts', from, ...(orElse.length > 0 && { orElse }) }]
+  const [sourceNode, ...orElse] = backupObjects.flatMap(object => (object.what === 'node-files' ? [object.from] : []))
+  if (sourceNode === undefined) return []
+  return [{ name: 'nodes/facts.json', what: 'node-facts', from: sourceNode, ...(orElse.length > 0 && { orElse }) }]
 }
 
 /** A change to the cluster requires a backup younger than this. */
@@ -286,9 +286,9 @@ type Sources = Omit<PlannedBackupObject, 'name' | 'what'>
 /** Picks the master to copy from. The other masters are fallbacks, with the leader last. */
 function pickSourcesLeaderLast(rankedMasters: readonly MasterFacts[], service: ServiceWithLeader): Sources | undefined {
   const rankLeader = (master: MasterFacts) => Number(master.leads.includes(service))
-  const [from, ...orElse] = rankedMasters.toSorted((a, b) => rankLeader(a) - rankLeader(b)).map(({ name }) => name)
-  if (from === undefined) return undefined
-  return orElse.length > 0 ? { from, orElse } : { from }
+  const [source, ...fallbacks] = rankedMasters.toSorted((a, b) => rankLeader(a) - rankLeader(b)).map(({ name }) => name)
+  if (source === undefined) return undefined
+  return fallbacks.length > 0 ? { from: source, orElse: fallbacks } : { from: source }
 }
 
 /**
@@ -296,14 +296,14 @@ function pickSourcesLeaderLast(rankedMasters: readonly MasterFacts[], service: S
  * asked for data that nobody else has.
  */
 export function planBackupObjects(
-  { masters, holds, leaderless = [] }: Omit<ClusterFactsForBackup, 'cluster'>,
+  { masters, holds, leaderlessServices = [] }: Omit<ClusterFactsForBackup, 'cluster'>,
   method: OnlineBackupMethod,
 ): readonly PlannedBackupObject[] {
   const rankedMasters = sortLeadersLast(masters)
   const zookeeperSources = pickSourcesLeaderLast(rankedMasters, 'zookeeper')
   const mesosLogSources = pickSourcesLeaderLast(rankedMasters, 'mesos')
   const mesos = masters.find(({ leads }) => leads.includes('mesos'))?.name
-  const marathon = leaderless.includes('marathon')
+  const marathon = leaderlessServices.includes('marathon')
     ? undefined
     : (masters.find(({ leads }) => leads.includes('marathon'))?.name ?? mesos)
   if (!zookeeperSources || !mesosLogSources) return []
@@ -311,10 +311,10 @@ export function planBackupObjects(
   return [
     planZookeeperBackupObject(method, zookeeperSources),
     { name: `replicated-log/${mesosLogSources.from}.tar`, what: 'replicated-logs', ...mesosLogSources },
-    ...backupObjectKinds.flatMap(({ kind: what, place }): readonly PlannedBackupObject[] => {
-      const from = place && holders[place.of]
-      if (!place || from === undefined) return []
-      const backupObject = { name: place.name, what, from }
+    ...backupObjectKinds.flatMap(({ kind: objectKind, place }): readonly PlannedBackupObject[] => {
+      const sourceNode = place && holders[place.of]
+      if (!place || sourceNode === undefined) return []
+      const backupObject = { name: place.name, what: objectKind, from: sourceNode }
       return [place.onAnyMaster ? withFallbackSources(backupObject, rankedMasters) : backupObject]
     }),
     ...masters.map(({ name }) => nodeFilesObject(name)),
@@ -322,8 +322,8 @@ export function planBackupObjects(
 }
 
 function withFallbackSources(object: PlannedBackupObject, rankedMasters: readonly MasterFacts[]): PlannedBackupObject {
-  const orElse = rankedMasters.map(({ name }) => name).filter(masterName => masterName !== object.from)
-  return orElse.length > 0 ? { ...object, orElse } : object
+  const fallbackNodes = rankedMasters.map(({ name }) => name).filter(masterName => masterName !== object.from)
+  return fallbackNodes.length > 0 ? { ...object, orElse: fallbackNodes } : object
 }
 
 const nodeFilesObject = (node: NodeName): PlannedBackupObject => ({

@@ -37,14 +37,14 @@ export interface NewMachine {
 export interface MembershipOptions extends MemberRolloutOptions {
   readonly title: string
   readonly notes: readonly Note[]
-  readonly backup: readonly PlanPart<Action, Check>[]
-  readonly donor: NodeName
+  readonly backupSteps: readonly PlanPart<Action, Check>[]
+  readonly donorNode: NodeName
   readonly newMachines: readonly NewMachine[]
   /** The entries of the cluster file that are new or change. */
-  readonly edits: ReadonlyMap<NodeName, MemberEdit>
+  readonly editsByNode: ReadonlyMap<NodeName, MemberEdit>
   readonly unreachableNodes: readonly NodeName[]
   /** The only server, if it has no id yet. */
-  readonly standalone: NodeName | undefined
+  readonly standaloneNode: NodeName | undefined
 }
 
 type Stages = readonly Stage<Action, Check>[]
@@ -52,13 +52,13 @@ type Stages = readonly Stage<Action, Check>[]
 export function buildMembershipPlan(moves: readonly MembershipMove[], options: MembershipOptions): DcosPlan {
   const [firstMove, lastMove] = [moves.at(0), moves.at(-1)]
   if (!firstMove || !lastMove) throw new Error('a change of members has at least one move')
-  const { timeouts, newMachines, edits, standalone } = options
+  const { timeouts, newMachines, editsByNode, standaloneNode } = options
   const oldNodes = listRunning(firstMove.before)
   const newNodes = listRunning(applyMove(lastMove.before, lastMove))
   const isInMove = (moveKind: MembershipMove['kind'], node: NodeName) =>
     moves.some(move => move.kind === moveKind && move.nodes.includes(node))
-  const members = oldNodes.filter(node => isInMove('restart', node) || isInMove('retire', node))
-  const readyCheck = { ask: 'members-ready', members, room: 0, listsMayDiffer: true } as const
+  const stoppingNodes = oldNodes.filter(node => isInMove('restart', node) || isInMove('retire', node))
+  const readyCheck = { ask: 'members-ready', members: stoppingNodes, room: 0, listsMayDiffer: true } as const
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'change-membership',
@@ -66,16 +66,16 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
     ...toNoteFields(options.notes),
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
-        ...(members.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', readyCheck, timeouts.cluster)] : []),
-        ...options.withoutUnit.map(installZookeeperUnitStep),
+        ...(stoppingNodes.length > 0 ? [gate('ready', 'ZooKeeper can be stopped', readyCheck, timeouts.cluster)] : []),
+        ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
       trialStage(oldNodes.filter(node => isInMove('restart', node)).map(node => ({ node }))),
-      stage('backup', 'Take a backup', options.backup),
+      stage('backup', 'Take a backup', options.backupSteps),
       ...newMachines.map(newMachine => buildInstallStage(newMachine, options)),
       ...moves.flatMap((move, index) => stageBuilders[move.kind](`${move.kind}-${index + 1}`, move, options)),
       stage('after', 'Check the ensemble', [
-        ...[...edits.keys()]
-          .filter(node => !isInMove('start', node) && node !== standalone)
+        ...[...editsByNode.keys()]
+          .filter(node => !isInMove('start', node) && node !== standaloneNode)
           .flatMap(node => editSteps(node, options)),
         listsGate(newNodes, [lastMove.list], options),
         inSyncGate(newNodes, lastMove.list, options),
@@ -85,7 +85,7 @@ export function buildMembershipPlan(moves: readonly MembershipMove[], options: M
 }
 
 function buildInstallStage({ node, copy, install }: NewMachine, options: MembershipOptions): Stage<Action, Check> {
-  const { donor, timeouts } = options
+  const { donorNode, timeouts } = options
   const filesCheck = { ask: 'machine-has-files', node, paths: copy.requiredFiles } as const
   return stage(`install-${node}`, `Set up ${node}`, [
     ...(install
@@ -95,7 +95,7 @@ function buildInstallStage({ node, copy, install }: NewMachine, options: Members
         ]
       : []),
     emptyGate('empty', node, options),
-    step('copy', `Copy the installation of ${donor}`, { do: 'copy-installation', node, donor, copy }),
+    step('copy', `Copy the installation of ${donorNode}`, { do: 'copy-installation', node, donor: donorNode, copy }),
     ...omitFalse(
       copy.requiredFiles.length > 0 &&
         gate('files', `${node} has the files that are not copied`, filesCheck, timeouts.cluster),
@@ -107,19 +107,19 @@ const stageBuilders: Record<
   MembershipMove['kind'],
   (stageId: string, move: MembershipMove, options: MembershipOptions) => Stages
 > = {
-  start: (stageId, { nodes: [node = ''], list, before }, options) => {
-    const nodes = [...listRunning(before), node]
-    const stageTitle = isVoter(list, node) ? `Start ${node}` : `Let ${node} fetch the data, without a vote`
+  start: (stageId, { nodes: [newNode = ''], list, before }, options) => {
+    const nodes = [...listRunning(before), newNode]
+    const stageTitle = isVoter(list, newNode) ? `Start ${newNode}` : `Let ${newNode} fetch the data, without a vote`
     return [
       stage(stageId, stageTitle, [
-        emptyGate('empty', node, options),
-        step('start', `Start ${node}`, { do: 'set-server-list', node, list, donor: options.donor }),
+        emptyGate('empty', newNode, options),
+        step('start', `Start ${newNode}`, { do: 'set-server-list', node: newNode, list, donor: options.donorNode }),
         canElectGate(nodes, list, options),
-        ...(isVoter(list, node)
+        ...(isVoter(list, newNode)
           ? []
           : [
               forbidOverride('An empty voter can elect a leader that lacks writes.', inSyncGate(nodes, list, options)),
-              ...editSteps(node, options),
+              ...editSteps(newNode, options),
             ]),
       ]),
     ]
@@ -128,11 +128,11 @@ const stageBuilders: Record<
   reconfig: (stageId, move, options) => {
     const { nodes, list, before } = move
     // After an abandoned run, `before.list` may have the new server already.
-    const from = listLeaderLists(move).at(-1) ?? before.list
+    const oldList = listLeaderLists(move).at(-1) ?? before.list
     return [
       stage(stageId, `Change the list to ${describeList(list)}`, [
         canElectGate(nodes, list, options),
-        step('reconfig', 'Send reconfig', { do: 'reconfig', nodes, from, to: list }),
+        step('reconfig', 'Send reconfig', { do: 'reconfig', nodes, from: oldList, to: list }),
         listsGate(nodes, [list], options),
         inSyncGate(nodes, list, options),
       ]),
@@ -140,7 +140,7 @@ const stageBuilders: Record<
   },
   retire: (stageId, { nodes, list, before }, options) =>
     nodes.map(node => {
-      const remainingNodes = listRunning(before).filter(serverName => listNames(list).includes(serverName))
+      const remainingNodes = listRunning(before).filter(nodeName => listNames(list).includes(nodeName))
       const freedId = before.list.find(({ name }) => name === node)?.id ?? 0
       const serverLists = before.listsByNode.get(remainingNodes[0] ?? '') ?? []
       return stage(`${stageId}-${node}`, `Retire ${node}`, [
@@ -206,8 +206,8 @@ const hasSameRole = ({ before, list }: MembershipMove, node: NodeName): boolean 
 const describeList = (list: ServerList): string =>
   formatFullList(list.map(({ name, weight, isObserver }) => (weight === 0 || isObserver ? `${name} (no vote)` : name)))
 
-function editSteps(node: NodeName, { edits }: MembershipOptions): readonly Step<Action>[] {
-  const memberEdit = edits.get(node)
+function editSteps(node: NodeName, { editsByNode }: MembershipOptions): readonly Step<Action>[] {
+  const memberEdit = editsByNode.get(node)
   return memberEdit ? [editClusterFileStep(node, memberEdit)] : []
 }
 

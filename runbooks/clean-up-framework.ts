@@ -10,7 +10,7 @@ import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface FrameworkToCleanUp {
   readonly name: string
-  readonly key: string
+  readonly frameworkKey: string
   readonly agents: readonly {
     readonly node: NodeName
     readonly id: string
@@ -20,7 +20,7 @@ export interface FrameworkToCleanUp {
   /** The framework's znodes, or null if it has none. Without znodes no backup is needed. */
   readonly znodes: {
     readonly path: string
-    readonly upTo: string
+    readonly upToZxid: string
     readonly backup: BackupBeforeChange
   } | null
 }
@@ -31,7 +31,7 @@ export interface FrameworkCleanupOptions extends BasePlanOptions {
 }
 
 export function buildFrameworkCleanupPlan(
-  { name, key: framework, agents, znodes }: FrameworkToCleanUp,
+  { name, frameworkKey: framework, agents, znodes }: FrameworkToCleanUp,
   { cluster, masters, notes, accepted, timing }: FrameworkCleanupOptions,
 ): DcosPlan {
   return {
@@ -74,5 +74,5 @@ export function buildFrameworkCleanupPlan(
   }
 }
 
-const deleteZnodesStep = (framework: string, { path, upTo }: NonNullable<FrameworkToCleanUp['znodes']>) =>
-  step('delete', `Delete ${path}`, { do: 'delete-service-znodes', framework, path, upTo })
+const deleteZnodesStep = (framework: string, { path, upToZxid }: NonNullable<FrameworkToCleanUp['znodes']>) =>
+  step('delete', `Delete ${path}`, { do: 'delete-service-znodes', framework, path, upTo: upToZxid })

@@ -36,7 +36,7 @@ interface ConfigureOptions extends MemberRolloutOptions {
 }
 
 export function buildConfigurePlan(memberChanges: readonly MemberChanges[], options: ConfigureOptions): DcosPlan {
-  const { cluster, timeouts, repairs } = options
+  const { cluster, timeouts, downState } = options
   const memberNames = memberChanges.map(({ node }) => node)
   const commonFields = { ...buildCommonMemberPlanFields(options), runbook: 'configure-members' } as const
   if (memberChanges.length === 0)
@@ -54,7 +54,7 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
       changes: changes.map(settingChange => ({ ...settingChange, from: settingChange.to })),
     })
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
-  const downNodes = memberNames.filter(node => repairs?.downNodes.includes(node))
+  const downNodes = memberNames.filter(node => downState?.downNodes.includes(node))
   const memberWork = memberChanges.map(member => ({
     node: member.node,
     gates: [
@@ -62,11 +62,11 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
       buildSettingsGate('as-planned', `Nobody else has changed these keys on ${member.node}`, member),
     ],
     restart: step('configure', `Configure ${member.node}`, { do: 'configure-member', ...member }),
-    afterRestart: member.move ? [editClusterFileStep(member.node, member.move.to)] : [],
+    afterRestartParts: member.move ? [editClusterFileStep(member.node, member.move.to)] : [],
     // That unit's start script is in the data folder.
     postParts: [
       buildNewSettingsGate('has-settings', member),
-      ...(member.move && options.withoutUnit.includes(member.node) ? [installZookeeperUnitStep(member.node)] : []),
+      ...(member.move && options.noUnitNodes.includes(member.node) ? [installZookeeperUnitStep(member.node)] : []),
     ],
   }))
   const reportNotes = omitFalse(
@@ -90,7 +90,7 @@ export function buildConfigurePlan(memberChanges: readonly MemberChanges[], opti
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
         membersReadyGate(memberNames, 0, timeouts),
-        ...options.withoutUnit.map(installZookeeperUnitStep),
+        ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
       trialStage(downNodes.length > 0 ? [] : memberChanges.map(toTrial)),
       stage('backup', 'Take a backup', options.backup),
@@ -114,10 +114,10 @@ function describeChanges(memberChanges: readonly MemberChanges[]): readonly stri
   const nodeChanges = memberChanges.flatMap(({ node, changes }) =>
     changes.map(({ key, from, to }) => ({
       node,
-      text: `${to === null ? `No ${key}` : `${key}=${to}`} (${from === null ? 'new' : `was ${from}`})`,
+      changeText: `${to === null ? `No ${key}` : `${key}=${to}`} (${from === null ? 'new' : `was ${from}`})`,
     })),
   )
-  return [...Map.groupBy(nodeChanges, ({ text }) => text)].map(([text, group]) =>
+  return [...Map.groupBy(nodeChanges, ({ changeText }) => changeText)].map(([text, group]) =>
     group.length === memberChanges.length ? text : `${text} on ${formatFullList(group.map(({ node }) => node))}`,
   )
 }

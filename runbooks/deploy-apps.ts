@@ -47,14 +47,14 @@ export interface DeployAppsOptions {
   readonly runbook: RunbookName
   readonly title: string
   /** The source of the definitions, as shown in messages, such as `the backup`. */
-  readonly origin: string
-  readonly sourceOf: (appId: string) => AppDefinitionSource
+  readonly sourceLabel: string
+  readonly getSource: (appId: string) => AppDefinitionSource
   /** True if Marathon should roll back a deployment that takes too long. */
-  readonly rollBack?: boolean
+  readonly rollsBackOnTimeout?: boolean
   /** The blue-green settings, by app id, for apps whose new version first runs beside the old one. */
-  readonly blueGreen?: ReadonlyMap<string, BlueGreenOptions> | undefined
+  readonly blueGreenById?: ReadonlyMap<string, BlueGreenOptions> | undefined
   readonly mode: RestoreMode
-  readonly accepted: readonly AcceptedRisk[]
+  readonly risks: readonly AcceptedRisk[]
   /** Timeouts for the gates. `agent.within` also limits each deployment. */
   readonly timeouts: { readonly cluster: GateTiming; readonly agent: GateTiming }
   /** Extra notes for the operator, shown in the plan after the list of changes. */
@@ -62,8 +62,8 @@ export interface DeployAppsOptions {
 }
 
 export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
-  const { cluster, runbook, title, origin, sourceOf, blueGreen, mode, timeouts } = options
-  const rollBackField = options.rollBack ? ({ rollBack: true } as const) : {}
+  const { cluster, runbook, title, sourceLabel, getSource, blueGreenById, mode, timeouts } = options
+  const rollBackField = options.rollsBackOnTimeout ? ({ rollBack: true } as const) : {}
   const { before = [], after = [], removed: removedGroups = [] } = options.groups ?? {}
   // Sort against all apps, because a dependency can lead through an app that doesn't change.
   const appsToDeploy = sortByDependencies(
@@ -87,10 +87,10 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       ...omitFalse<Note>(
         !change && before.length + after.length + removedGroups.length === 0 && changeNote('There is nothing to do.'),
       ),
-      ...describeChanges(comparedApps, mode, origin),
+      ...describeChanges(comparedApps, mode, sourceLabel),
       ...options.remarks,
     ]),
-    accepted: options.accepted,
+    accepted: options.risks,
     stages: nonEmptyStages(
       stage('preflight', 'Check that Marathon is idle', change ? [noDeploymentsGate(timeouts.cluster)] : []),
       stage(
@@ -103,15 +103,15 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
         'Deploy apps and pods one at a time, dependencies first',
         appsToDeploy.flatMap(app => {
           const { kind, id, status, version } = app
-          const blueGreenOptions = blueGreen?.get(id)
+          const blueGreenOptions = blueGreenById?.get(id)
           if (blueGreenOptions && version !== null)
-            return buildBlueGreenSteps({ ...app, version }, sourceOf(id), blueGreenOptions, timeouts.agent)
+            return buildBlueGreenSteps({ ...app, version }, getSource(id), blueGreenOptions, timeouts.agent)
           return [
             step(toPartId(id), `${status === 'missing' ? 'Create' : 'Update'} ${id}`, {
               do: 'put-app',
               kind,
               id,
-              source: sourceOf(id),
+              source: getSource(id),
               was: status === 'missing' ? null : version,
               within,
               ...rollBackField,
@@ -121,14 +121,14 @@ export function buildDeployAppsPlan(comparedApps: readonly ComparedApp[], option
       ),
       stage(
         'surplus',
-        `Delete apps and pods that are not in ${origin}, dependents first`,
+        `Delete apps and pods that are not in ${sourceLabel}, dependents first`,
         appsToRemove.map(({ kind, id, version }) =>
           step(toPartId(id), `Delete ${id}`, { do: 'remove-app', kind, id, was: version ?? '', within }),
         ),
       ),
       stage(
         'empty-groups',
-        `Delete groups that are not in ${origin}`,
+        `Delete groups that are not in ${sourceLabel}`,
         removedGroups.map(id => step(toPartId(id), `Delete the empty group ${id}`, { do: 'remove-group', id, within })),
       ),
       stage(
@@ -219,7 +219,7 @@ function describeUpdate(app: ComparedApp): string {
   return `Will update: ${app.id}: ${formatChangedFields(app)}; ${taskFateText}.`
 }
 
-const formatChangedFields = ({ fields, instancesNow, instancesThen: wanted }: ComparedApp): string =>
+const formatChangedFields = ({ fields, instancesNow, instancesThen: newCount }: ComparedApp): string =>
   fields
-    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${instancesNow} to ${wanted}` : field))
+    .map(field => (field === 'instances' || field === 'scaling' ? `instances ${instancesNow} to ${newCount}` : field))
     .join(', ')

@@ -15,7 +15,7 @@ export interface BlueGreenOptions {
   /** The number of canary instances to run before the operator decides; undefined for no canary. */
   readonly canary: number | undefined
   /** The ids of the Marathon-LB apps. */
-  readonly balancers: readonly string[]
+  readonly lbAppIds: readonly string[]
 }
 
 interface ReplacedApp {
@@ -32,7 +32,7 @@ interface ReplacedApp {
 export function buildBlueGreenSteps(
   { id, version, instancesNow, instancesThen: wantedInstances }: ReplacedApp,
   source: AppDefinitionSource,
-  { canary, balancers }: BlueGreenOptions,
+  { canary, lbAppIds }: BlueGreenOptions,
   timing: GateTiming,
 ) {
   const nextAppId = getNextVersionAppId(id)
@@ -44,7 +44,7 @@ export function buildBlueGreenSteps(
     gate(
       part(gateName),
       formatTrafficTitle(targetAppId, drainedId),
-      buildMarathonLbTrafficCheck(targetAppId, instanceCount, drainedId, balancers),
+      buildMarathonLbTrafficCheck(targetAppId, instanceCount, drainedId, lbAppIds),
       timing,
     )
   return [
@@ -93,20 +93,20 @@ const formatTrafficTitle = (to: string, drained: string | null): string =>
   drained === null ? `Marathon-LB sends traffic to ${to}` : `Marathon-LB has moved all traffic from ${drained} to ${to}`
 
 const buildMarathonLbTrafficCheck = (
-  app: string,
-  instances: number,
+  appId: string,
+  instanceCount: number,
   drainedAppId: string | null,
-  balancers: readonly string[],
-): Check => ({ ask: 'gets-traffic', app, instances, drained: drainedAppId, balancers })
+  lbAppIds: readonly string[],
+): Check => ({ ask: 'gets-traffic', app: appId, instances: instanceCount, drained: drainedAppId, balancers: lbAppIds })
 
 /**
  * Returns the gate that waits for the operator to accept the canary. The gate is checked only once, without polling.
  */
-const canaryDecisionGate = (gateId: string, app: string, instances: number, totalInstances: number): Gate<Check> =>
+const canaryDecisionGate = (gateId: string, appId: string, instances: number, totalInstances: number): Gate<Check> =>
   gate(
     gateId,
-    `Pause until you decide whether the new version of ${app} replaces the old one`,
-    { ask: 'operator-agrees', app, canary: getNextVersionAppId(app), instances, of: totalInstances },
+    `Pause until you decide whether the new version of ${appId} replaces the old one`,
+    { ask: 'operator-agrees', app: appId, canary: getNextVersionAppId(appId), instances, of: totalInstances },
     { within: 0, every: 1, steady: 0 },
   )
 
@@ -120,14 +120,14 @@ export interface AppRollbackOptions {
   readonly version: string
   readonly instances: number
   /** True if the new version may be serving all traffic, so it must not be removed all at once. */
-  readonly hasTraffic: boolean
-  readonly balancers: readonly string[]
+  readonly nextHasTraffic: boolean
+  readonly balancerAppIds: readonly string[]
   readonly timing: GateTiming
 }
 
 /** Rolls an app back to the version that ran before an unfinished blue-green or canary deployment. */
 export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
-  const { cluster, app: id, version, instances, hasTraffic, balancers, timing } = options
+  const { cluster, app: id, version, instances, nextHasTraffic, balancerAppIds, timing } = options
   const nextAppId = getNextVersionAppId(id)
   const appFields = { kind: 'app', within: timing.within } as const
   const buildHealthyGate = () =>
@@ -146,7 +146,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
         buildHealthyGate(),
       ]),
       stage('new-version', 'Remove the new version', [
-        ...(hasTraffic
+        ...(nextHasTraffic
           ? [
               step('one', `Keep one instance of ${nextAppId}, so that the others of ${id} get traffic`, {
                 do: 'scale-app',
@@ -158,7 +158,7 @@ export function buildAppRollbackPlan(options: AppRollbackOptions): DcosPlan {
               gate(
                 'served',
                 `Marathon-LB sends traffic to ${id}`,
-                buildMarathonLbTrafficCheck(id, Math.max(1, instances - 1), null, balancers),
+                buildMarathonLbTrafficCheck(id, Math.max(1, instances - 1), null, balancerAppIds),
                 timing,
               ),
             ]

@@ -33,7 +33,7 @@ export interface DrainAgentsPlanOptions extends CommonOptions {
   /** True if at least one agent that is not being drained accepts tasks. */
   readonly hasOthers: boolean
   /** The longest time in seconds that a task gets to end by itself; null keeps each task's own grace period. */
-  readonly grace: number | null
+  readonly graceSeconds: number | null
   readonly reason: string | null
 }
 
@@ -85,11 +85,11 @@ export function buildDrainPlan(options: DrainAgentsPlanOptions): DcosPlan {
 
 export function buildDrainAgentSteps(
   { name: node, address, id, apps, pods }: DrainAgentsPlanOptions['agents'][number],
-  { frameworkId, grace, timeouts }: DrainAgentsPlanOptions,
+  { frameworkId, graceSeconds, timeouts }: DrainAgentsPlanOptions,
 ): readonly (Step<Action> | Gate<Check>)[] {
-  const drainTiming = { ...timeouts.agent, within: timeouts.agent.within + (grace ?? 0) }
+  const drainTiming = { ...timeouts.agent, within: timeouts.agent.within + (graceSeconds ?? 0) }
   return [
-    step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace }),
+    step('drain', `Drain ${node}`, { do: 'drain-agent', node, id, grace: graceSeconds }),
     gate('drained', `Every task on ${node} has ended`, { ask: 'agent-standing', node, id, is: 'drained' }, drainTiming),
     gate(
       'apps-elsewhere',
@@ -107,8 +107,8 @@ export function buildDrainAgentSteps(
 
 export interface ActivateAgentsOptions extends CommonOptions {
   /** The names of agents whose hosts did not answer over SSH. */
-  readonly silentAgents?: readonly string[]
-  readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly standing: AgentStatus }[]
+  readonly agentsWithoutSsh?: readonly string[]
+  readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly status: AgentStatus }[]
 }
 
 export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPlan {
@@ -119,8 +119,8 @@ export function buildActivateAgentsPlan(options: ActivateAgentsOptions): DcosPla
     title: `Activate ${agentNamesText} of ${cluster.name}`,
     accepted: [],
     ...toNoteFields([
-      `Now: ${agents.map(({ name, standing }) => `${name} ${standing}`).join(', ')}.`,
-      ...(options.silentAgents ?? []).map(
+      `Now: ${agents.map(({ name, status }) => `${name} ${status}`).join(', ')}.`,
+      ...(options.agentsWithoutSsh ?? []).map(
         name => `${name} does not answer over SSH. If it is off, switch it on first: Mesos may not have noticed yet.`,
       ),
       changeNote('Tasks that run elsewhere stay there. New ones may start on these agents.'),

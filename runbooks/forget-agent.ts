@@ -10,9 +10,9 @@ import { mesosRegistryWritableGates } from './gates.ts'
 
 export interface ForgetAgentOptions extends BasePlanOptions {
   readonly masters: readonly string[]
-  readonly agent: Extract<Action, { do: 'mark-agent-gone' }>
+  readonly goneAction: Extract<Action, { do: 'mark-agent-gone' }>
   /** True if a new Mesos leader is still waiting for the agent to re-register. */
-  readonly isAwaited: boolean
+  readonly isAwaitedByMesos: boolean
   readonly timing: GateTiming
 }
 
@@ -23,11 +23,11 @@ export interface ForgetAgentOptions extends BasePlanOptions {
 const reregisterWaitSeconds = 15 * 60
 
 export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
-  const { cluster, masters, agent, isAwaited, notes, accepted, timing } = options
+  const { cluster, masters, goneAction, isAwaitedByMesos, notes, accepted, timing } = options
   const notAwaitedGate = gate(
     'not-awaited',
     'Mesos no longer waits for the agent',
-    { ask: 'agent-not-awaited', id: agent.id },
+    { ask: 'agent-not-awaited', id: goneAction.id },
     { ...timing, within: reregisterWaitSeconds, steady: 0 },
   )
   return {
@@ -37,15 +37,15 @@ export function buildForgetAgentPlan(options: ForgetAgentOptions): DcosPlan {
     lock: 'reading',
     onFailure: 'end',
     cluster,
-    title: `Remove agent ${agent.id} from ${cluster.name}`,
+    title: `Remove agent ${goneAction.id} from ${cluster.name}`,
     ...toNoteFields(notes),
     accepted,
     stages: nonEmptyStages(
       stage('preflight', 'Check that Mesos can save the change', [
         ...mesosRegistryWritableGates(masters, timing),
-        ...(isAwaited ? [notAwaitedGate] : []),
+        ...(isAwaitedByMesos ? [notAwaitedGate] : []),
       ]),
-      stage('forget', 'Mark the agent gone', [step('mark-gone', `Mark ${agent.id} gone in Mesos`, agent)]),
+      stage('forget', 'Mark the agent gone', [step('mark-gone', `Mark ${goneAction.id} gone in Mesos`, goneAction)]),
     ),
   }
 }

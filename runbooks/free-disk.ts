@@ -17,7 +17,7 @@ export interface FreeDiskOptions {
   readonly nodes: readonly {
     readonly node: NodeName
     readonly address: string
-    readonly deletable: ReadonlyMap<DeletableDiskItemKind, readonly DeletableDiskItem[]>
+    readonly itemsByKind: ReadonlyMap<DeletableDiskItemKind, readonly DeletableDiskItem[]>
   }[]
   /** True if ZooKeeper may be down, for example because its disk is full. */
   readonly mayLackZookeeper?: boolean
@@ -35,8 +35,8 @@ const titles: Readonly<Record<DeletableDiskItemKind, string>> = {
 
 export function buildFreeDiskPlan({ cluster, limits, nodes, notes, mayLackZookeeper }: FreeDiskOptions): DcosPlan {
   const steps = deletableDiskItemKinds.flatMap(kind => {
-    const targets = nodes.flatMap(({ node, address, deletable }) => {
-      const items = deletable.get(kind) ?? []
+    const targets = nodes.flatMap(({ node, address, itemsByKind }) => {
+      const items = itemsByKind.get(kind) ?? []
       return items.length > 0 ? [{ node, address, items }] : []
     })
     return targets.length > 0 ? [step(kind, titles[kind], { do: 'free-disk', kind, limits, nodes: targets })] : []

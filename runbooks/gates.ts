@@ -118,9 +118,9 @@ export const agentCanStartGate = (
 export const mastersCanStartGate = (
   title: string,
   masters: Masters,
-  reinstalls: boolean,
+  isReinstall: boolean,
   timing: GateTiming,
-): CheckGate => gate('masters-can-start', title, { ask: 'masters-can-start', masters, reinstalls }, timing)
+): CheckGate => gate('masters-can-start', title, { ask: 'masters-can-start', masters, reinstalls: isReinstall }, timing)
 
 /** Stands right before the step that writes, so that a resume asks it again. Returns no gate for no applications. */
 export function applicationsStoppedGates(applications: readonly StoppedApplication[], timing: GateTiming): CheckGate[] {
@@ -145,5 +145,5 @@ export const databasesReplicatedGate = (masters: Masters, timing: GateTiming): C
 export const memberSyncedGate = (title: string, node: NodeName, peers: Masters, timing: GateTiming): CheckGate =>
   gate('member-is-filled', title, { ask: 'member-is-filled', node, others: peers }, timing)
 
-export const agentActiveGate = (gateId: string, node: NodeName, id: string, timing: GateTiming): CheckGate =>
-  gate(gateId, `${node} is active`, { ask: 'agent-standing', node, id, is: 'active' }, timing)
+export const agentActiveGate = (gateId: string, node: NodeName, agentId: string, timing: GateTiming): CheckGate =>
+  gate(gateId, `${node} is active`, { ask: 'agent-standing', node, id: agentId, is: 'active' }, timing)

@@ -10,10 +10,10 @@ import { getReleaseNotesForUpgrade } from './upgrade-notes.ts'
 export interface PrepareBundleOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
   readonly bundle: Omit<ActionOf<'generate-bundle'>, 'do'>
   /** The name under which the current configuration is saved in genconf. */
-  readonly keepAs: string
+  readonly savedConfigName: string
   /** The names of the changed settings. Values are left out because they may be secrets. */
   readonly changedKeys: readonly string[]
-  readonly doubts: readonly string[]
+  readonly warnings: readonly string[]
 }
 
 /**
@@ -24,7 +24,7 @@ const protectServedFiles = (genconf: string): Step<Action> =>
   step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
 
 export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan {
-  const { cluster, bundle, keepAs, changedKeys, doubts, accepted } = options
+  const { cluster, bundle, savedConfigName, changedKeys, warnings, accepted } = options
   const { master, genconf, from, to } = bundle
   return {
     format: 1,
@@ -41,7 +41,7 @@ export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan 
       omitFalse<Note>(
         changeNote('No node is changed. New nodes get the old bundle until the upgrade is over.'),
         changedKeys.length > 0 && changeNote(`config.yaml changes these settings: ${changedKeys.join(', ')}.`),
-        ...doubts,
+        ...warnings,
         ...getReleaseNotesForUpgrade(from, to),
       ),
     ),
@@ -53,7 +53,7 @@ export function buildPrepareBundlePlan(options: PrepareBundleOptions): DcosPlan 
           do: 'keep-config',
           master,
           genconf,
-          name: keepAs,
+          name: savedConfigName,
         }),
         step('generate', 'Generate the bundle', { do: 'generate-bundle', ...bundle }),
       ]),

@@ -44,26 +44,26 @@ export interface AgentToMaintain extends NodeWithVersion, Pick<AgentFacts, 'id' 
   /** The apps and frameworks that have tasks on it. */
   readonly workloads: readonly string[]
   /** The schedulers of the SDK services among them. */
-  readonly services: readonly string[]
+  readonly sdkSchedulerIds: readonly string[]
 }
 
 interface DcosMaintenanceOptions extends Omit<RollingDcosRestartOptions, 'agents' | 'reason'> {
   readonly agents: readonly AgentToMaintain[]
   /** `ended` is by the reboot, where Mesos can't drain. */
   readonly tasksFate: 'drained' | 'kept' | 'ended'
-  readonly tolerance: Pick<Extract<Check, { ask: 'can-lose-tasks' }>, 'accepted' | 'mustServe' | 'baseline'>
+  readonly taskLossTolerance: Pick<Extract<Check, { ask: 'can-lose-tasks' }>, 'accepted' | 'mustServe' | 'baseline'>
   readonly backup: readonly PlanPart<Action, Check>[]
   readonly notes: readonly Note[]
 }
 
-export function buildDcosMaintenancePlan(work: MaintenanceWork, options: DcosMaintenanceOptions): DcosPlan {
+export function buildDcosMaintenancePlan(maintenance: MaintenanceWork, options: DcosMaintenanceOptions): DcosPlan {
   const { cluster, allMasters, otherAgents, marathon, timeouts } = options
-  const { atMost, canaries, soak, failures } = options.limits
+  const { atMost, canaries, soak, failures } = options.agentLimits
   const masters = sortLeadersLast(options.masters)
   const masterNames = masters.map(({ name }) => name)
   const agents = options.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const masterLanes = masters.map(master => lane(master.name, buildMasterLane(master, work, options)))
-  const agentLanes = agents.map(agent => lane(agent.name, buildAgentLane(agent, work, options)))
+  const masterLanes = masters.map(master => lane(master.name, buildMasterLane(master, maintenance, options)))
+  const agentLanes = agents.map(agent => lane(agent.name, buildAgentLane(agent, maintenance, options)))
   const agentRolloutRules = {
     order: 'as-listed',
     atMost,
@@ -78,13 +78,13 @@ export function buildDcosMaintenancePlan(work: MaintenanceWork, options: DcosMai
     lock: masters.length > 0 ? chooseLockModeByMasterCount(allMasters) : 'changing',
     onFailure: 'pause',
     cluster,
-    title: formatMaintenanceTitle(work, cluster.name),
+    title: formatMaintenanceTitle(maintenance, cluster.name),
     ...toNoteFields([
       ...options.notes,
-      ...buildMaintenanceWorkNotes(work),
+      ...buildMaintenanceWorkNotes(maintenance),
       ...(masters.length > 0 ? buildMasterOrderNotes(masters, allMasters.length === 1, 'restarted') : []),
       ...(agents.length > 0 ? describeAgents(options) : []),
-      ...(work.command ? [wayBackNote("dcosctl can't undo what your command does.")] : []),
+      ...(maintenance.command ? [wayBackNote("dcosctl can't undo what your command does.")] : []),
     ]),
     accepted: options.accepted,
     stages: nonEmptyStages(
@@ -93,7 +93,7 @@ export function buildDcosMaintenancePlan(work: MaintenanceWork, options: DcosMai
         ...(masters.length > 0
           ? [mastersCanStartGate('Every master can start again', masterNames, false, timeouts.cluster)]
           : []),
-        ...survivesRebootGates([...work.versionsByNode.keys()], work, timeouts.cluster),
+        ...survivesRebootGates([...maintenance.versionsByNode.keys()], maintenance, timeouts.cluster),
       ]),
       stage('backup', 'Take a backup', options.backup),
       stage('masters', 'Maintain the masters one at a time, leaders last', [
@@ -123,7 +123,7 @@ function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options
       node,
       allMasters,
       'all-known',
-      { step: () => outageStep, version: () => version, reinstalls: false },
+      { step: () => outageStep, version: () => version, isReinstall: false },
       timeouts,
     )
   const rebootParts = [
@@ -142,12 +142,12 @@ function buildMasterLane(master: NodeWithVersion, work: MaintenanceWork, options
 
 function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: DcosMaintenanceOptions): LaneParts {
   const { name: node, id, version } = agent
-  const { tasksFate, marathon, tolerance, tasks, timeouts } = options
+  const { tasksFate, marathon, taskLossTolerance, tasks, timeouts } = options
   const canStartGate = agentCanStartGate(node, version, false, timeouts.cluster)
   const taskLossGate = gate(
     'can-lose-tasks',
     `Apps and services can do without ${node}`,
-    { ask: 'can-lose-tasks', node, id, ...tolerance },
+    { ask: 'can-lose-tasks', node, id, ...taskLossTolerance },
     timeouts.agent,
   )
   const drainedGate = gate(
@@ -196,8 +196,8 @@ function buildAgentLane(agent: AgentToMaintain, work: MaintenanceWork, options: 
       ...healthyAsBeforeGate([agent], { ...marathon, apps: appsOnAgent }, timeouts.agent),
       title: 'Its apps are as healthy as before',
     },
-    ...agent.services.map(app =>
-      gate(`recovered${app}`, `${app} has recovered`, { ask: 'plans-complete', app }, timeouts.agent),
+    ...agent.sdkSchedulerIds.map(appId =>
+      gate(`recovered${appId}`, `${appId} has recovered`, { ask: 'plans-complete', app: appId }, timeouts.agent),
     ),
     hostChangesGate(node, work, timeouts.cluster),
   ]

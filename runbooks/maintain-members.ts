@@ -35,21 +35,21 @@ interface MemberMaintenanceOptions extends MemberRolloutOptions {
   readonly members: readonly NodeName[]
   readonly allMembers: readonly NodeName[]
   /** The members on whose hosts a Kafka broker runs. */
-  readonly withBroker: readonly NodeName[]
+  readonly brokerHosts: readonly NodeName[]
   readonly kafkaRoots: readonly string[]
   readonly backup: readonly PlanPart<Action, Check>[]
   readonly notes: readonly Note[]
 }
 
-export function buildMemberMaintenancePlan(work: MaintenanceWork, options: MemberMaintenanceOptions): DcosPlan {
+export function buildMemberMaintenancePlan(maintenance: MaintenanceWork, options: MemberMaintenanceOptions): DcosPlan {
   const { members, allMembers, timeouts } = options
-  const lanes = members.map(node => lane(node, buildLane(node, work, options)))
+  const lanes = members.map(node => lane(node, buildLane(node, maintenance, options)))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'maintain-nodes',
-    title: formatMaintenanceTitle(work, options.cluster.name),
+    title: formatMaintenanceTitle(maintenance, options.cluster.name),
     ...toNoteFields([
-      ...buildMaintenanceWorkNotes(work),
+      ...buildMaintenanceWorkNotes(maintenance),
       ...buildMemberRolloutNotes(options),
       ...describeBrokers(options),
       ...options.notes,
@@ -58,8 +58,8 @@ export function buildMemberMaintenancePlan(work: MaintenanceWork, options: Membe
       stage('preflight', 'Check the ensemble and its hosts', [
         membersServeGate(allMembers, timeouts),
         membersReadyGate(members, 0, timeouts),
-        ...survivesRebootGates(members, work, timeouts.cluster),
-        ...options.withoutUnit.map(installZookeeperUnitStep),
+        ...survivesRebootGates(members, maintenance, timeouts.cluster),
+        ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
       trialStage(members.map(node => ({ node }))),
       stage('backup', 'Take a backup', options.backup),
@@ -72,9 +72,9 @@ export function buildMemberMaintenancePlan(work: MaintenanceWork, options: Membe
 }
 
 function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMaintenanceOptions): LaneParts {
-  const { members, timeouts, withBroker, kafkaRoots: roots } = options
+  const { members, timeouts, brokerHosts, kafkaRoots: roots } = options
   const buildKafkaGates = (id: string): readonly Gate<Check>[] =>
-    withBroker.includes(node) && roots.length > 0
+    brokerHosts.includes(node) && roots.length > 0
       ? [gate(id, "Kafka's replicas are in sync", { ask: 'kafka-in-sync', roots }, { ...timeouts.master, steady: 0 })]
       : []
   const partGroups: LaneParts[] = []
@@ -94,11 +94,11 @@ function buildLane(node: NodeName, work: MaintenanceWork, options: MemberMainten
   return [...partGroups.flat(), ...buildKafkaGates('kafka-back'), hostChangesGate(node, work, timeouts.cluster)]
 }
 
-function describeBrokers({ withBroker, kafkaRoots }: MemberMaintenanceOptions): readonly Note[] {
-  if (withBroker.length === 0) return []
+function describeBrokers({ brokerHosts, kafkaRoots }: MemberMaintenanceOptions): readonly Note[] {
+  if (brokerHosts.length === 0) return []
   const replicaWaitText =
     kafkaRoots.length > 0
       ? 'Each waits until all replicas are in sync. A partition with one replica is offline while its broker is down.'
       : "dcosctl has not found them in this ensemble, so it can't wait for their replicas. Do that in a hook."
-  return [stopNote(`Kafka's brokers run on ${formatFullList(withBroker)}. ${replicaWaitText}`)]
+  return [stopNote(`Kafka's brokers run on ${formatFullList(brokerHosts)}. ${replicaWaitText}`)]
 }

@@ -13,7 +13,7 @@ import type { InstallCommand } from './member-by-member.ts'
 export interface MaintenanceWork {
   readonly command: InstallCommand | undefined
   readonly reboot: RebootMode
-  readonly bootSeconds: number
+  readonly bootTimeoutSeconds: number
   readonly reason: string
   /** The nodes of the plan through which dcosctl reaches the others. */
   readonly jumpHosts: readonly NodeName[]
@@ -27,10 +27,10 @@ export type LaneParts = readonly (Step<Action> | Gate<Check>)[]
 export const aroundReboot = (laneParts: LaneParts): LaneParts =>
   laneParts.map(part => (part.kind === 'gate' ? { ...part, id: `reboot-${part.id}` } : part))
 
-export function rebootStep(node: NodeName, { reboot, bootSeconds }: MaintenanceWork): Step<Action> {
+export function rebootStep(node: NodeName, { reboot, bootTimeoutSeconds }: MaintenanceWork): Step<Action> {
   const onlyIfNeeded = reboot === 'if-needed'
   const title = `Reboot ${node}${onlyIfNeeded ? ' if it needs that' : ''}`
-  return step('reboot', title, { do: 'reboot-node', node, onlyIfNeeded, timeLimit: bootSeconds })
+  return step('reboot', title, { do: 'reboot-node', node, onlyIfNeeded, timeLimit: bootTimeoutSeconds })
 }
 
 export function survivesRebootGates(
@@ -44,11 +44,11 @@ export function survivesRebootGates(
 }
 
 export function hostChangesGate(node: NodeName, work: MaintenanceWork, timing: GateTiming): Gate<Check> {
-  const before = work.versionsByNode.get(node) ?? {}
+  const versionsBefore = work.versionsByNode.get(node) ?? {}
   return gate(
     'changes',
     `${node} says what has changed`,
-    { ask: 'host-changes', node, before },
+    { ask: 'host-changes', node, before: versionsBefore },
     { ...timing, steady: 0 },
   )
 }

@@ -26,13 +26,13 @@ export const outageRisk = 'outage'
 
 export interface MemberRolloutOptions {
   readonly cluster: DcosPlan['cluster']
-  readonly withoutUnit: readonly NodeName[]
+  readonly noUnitNodes: readonly NodeName[]
   readonly timeouts: GateTimeouts
   readonly accepted: readonly AcceptedRisk[]
   /** The zxid of the only server, if it serves. */
   readonly standaloneZxid?: string | undefined
   /** Set for a restart or rollback, which must also work with members down: those that don't serve now. */
-  readonly repairs?: { readonly downNodes: readonly NodeName[]; readonly servesNone: boolean }
+  readonly downState?: { readonly downNodes: readonly NodeName[]; readonly noMemberServes: boolean }
 }
 
 type Parts = readonly (Step<Action> | Gate<Check>)[]
@@ -40,7 +40,7 @@ type Parts = readonly (Step<Action> | Gate<Check>)[]
 export interface MemberWork {
   readonly node: NodeName
   /** The version that it must report afterwards, if that is known. */
-  readonly version?: string
+  readonly expectedVersion?: string
   /** Steps that stop nothing. */
   readonly preParts?: Parts
   readonly gates?: readonly Gate<Check>[]
@@ -49,7 +49,7 @@ export interface MemberWork {
   /** The step that stops the server. A resume repeats only the gates directly before it, so no other step is between. */
   readonly restart: Step<Action> | undefined
   /** What follows even if it does not serve again. */
-  readonly afterRestart?: Parts
+  readonly afterRestartParts?: Parts
   /** What follows once it serves again. */
   readonly postParts?: Parts
 }
@@ -76,11 +76,11 @@ const memberServesGate = (
   )
 
 /** A trial is made once. It has half an hour to answer, and a shorter limit of its own. */
-export const trialStartGate = (members: readonly MemberTrial[], version?: string): Gate<Check> =>
+export const trialStartGate = (trials: readonly MemberTrial[], version?: string): Gate<Check> =>
   gate(
     'trial',
-    `A copy of ${members.length === 1 ? members[0]?.node : 'each member'} starts${version === undefined ? '' : ` with ${version}`}, and serves its data`,
-    { ask: 'members-can-start', members },
+    `A copy of ${trials.length === 1 ? trials[0]?.node : 'each member'} starts${version === undefined ? '' : ` with ${version}`}, and serves its data`,
+    { ask: 'members-can-start', members: trials },
     { within: 0, every: 1800, steady: 0 },
   )
 
@@ -107,15 +107,15 @@ export const buildMemberRollout = (
 export function buildMemberParts(
   {
     node,
-    version,
+    expectedVersion,
     preParts = [],
     gates = [],
     restart,
-    afterRestart = [],
+    afterRestartParts = [],
     mustStaySame = false,
     postParts = [],
   }: MemberWork,
-  { timeouts, accepted, standaloneZxid: zxid, repairs }: MemberRolloutOptions,
+  { timeouts, accepted, standaloneZxid: zxid, downState }: MemberRolloutOptions,
   memberCount: number,
 ): Parts {
   const noWait = { ...timeouts.cluster, within: 0 }
@@ -131,23 +131,23 @@ export function buildMemberParts(
     ),
     gate(
       'can-stop',
-      `${node} can stop: ${repairs ? 'it is down, or the others are in sync' : 'the others agree and are in sync'}`,
+      `${node} can stop: ${downState ? 'it is down, or the others are in sync' : 'the others agree and are in sync'}`,
       {
         ask: 'member-can-stop',
         node,
         isOutageAccepted: isAccepted(accepted, outageRisk),
-        ...(repairs && { ifDown: 'always' }),
+        ...(downState && { ifDown: 'always' }),
       },
       timeouts.cluster,
     ),
     ...(restart ? [restart] : []),
-    ...afterRestart,
-    memberServesGate(node, version, timeouts, repairs?.servesNone === true && memberCount > 1),
+    ...afterRestartParts,
+    memberServesGate(node, expectedVersion, timeouts, downState?.noMemberServes === true && memberCount > 1),
     ...(zxid === undefined
       ? []
       : [gate('kept-data', `${node} still has its data`, { ask: 'server-kept-data', node, zxid }, noWait)]),
     ...postParts,
-    ...(restart && !repairs?.downNodes.includes(node)
+    ...(restart && !downState?.downNodes.includes(node)
       ? [gate('same', sameTitle, { ask: 'same-server', node, onlyReports: !mustStaySame }, { ...noWait, steady: 0 })]
       : []),
   ]
@@ -182,17 +182,17 @@ export const membersServeGate = (
 export const buildCommonMemberPlanFields = ({ cluster, accepted }: MemberRolloutOptions) =>
   ({ format: 1, lock: 'changing-without-zookeeper', onFailure: 'pause', cluster, accepted }) as const
 
-export const buildMemberRolloutNotes = ({ withoutUnit, accepted, repairs }: MemberRolloutOptions): readonly Note[] =>
+export const buildMemberRolloutNotes = ({ noUnitNodes, accepted, downState }: MemberRolloutOptions): readonly Note[] =>
   omitFalse<Note>(
-    repairs?.servesNone
+    downState?.noMemberServes
       ? stopNote('No member serves now. So one that does not serve stops without waiting for the others.')
       : isAccepted(accepted, outageRisk)
         ? stopNote('Clients have no service while a server is down without which there is no quorum.')
         : stopNote(
             'Clients keep their sessions and move to another member. When the leader stops, all wait for an election.',
           ),
-    withoutUnit.length > 0 &&
-      `ZooKeeper on ${formatFullList(withoutUnit)} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot.`,
+    noUnitNodes.length > 0 &&
+      `ZooKeeper on ${formatFullList(noUnitNodes)} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot.`,
   )
 
 export const configManagementNote = changeNote('If Ansible or Puppet writes zoo.cfg, make the change there too.')
@@ -212,7 +212,7 @@ export function buildMemberRestartPlan(
   installCommand?: InstallCommand,
 ): DcosPlan {
   // A trial must not keep a member down. So with one that is, each of the others is tried at its turn.
-  const downNodes = memberNames.filter(node => options.repairs?.downNodes.includes(node))
+  const downNodes = memberNames.filter(node => options.downState?.downNodes.includes(node))
   // Any version will do: the restart may be what puts other programs to use.
   const memberWork = memberNames.map(node => ({
     node,
@@ -230,7 +230,7 @@ export function buildMemberRestartPlan(
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
         membersReadyGate(memberNames, 0, options.timeouts),
-        ...options.withoutUnit.map(installZookeeperUnitStep),
+        ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
       trialStage(downNodes.length > 0 ? [] : memberNames.map(node => ({ node }))),
       stage('members', `Restart ${rolloutOrderTitle}`, [buildMemberRollout(memberWork, options)]),

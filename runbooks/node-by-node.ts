@@ -43,7 +43,7 @@ export interface PerNodeRolloutOperation {
   step(node: NodeName): Step<Action>
   version(node: NodeName): string
   /** True if the step replaces /opt/mesosphere. */
-  readonly reinstalls: boolean
+  readonly isReinstall: boolean
   /** The digest of the DC/OS package ids that the node must have after a configuration change. */
   readonly packages?: string | undefined
 }
@@ -88,7 +88,7 @@ export const buildMasterParts = (
 ): readonly (Step<Action> | Gate<Check>)[] => [
   otherMastersHealthyGate(node, allMasters, timeouts.cluster),
   mastersCanLeadGate(allMasters, timeouts.cluster, node),
-  mastersCanStartGate(`${node} can start again`, [node], nodeOperation.reinstalls, timeouts.cluster),
+  mastersCanStartGate(`${node} can start again`, [node], nodeOperation.isReinstall, timeouts.cluster),
   nodeOperation.step(node),
   exhibitorAllServingGate(allMasters, timeouts.master),
   registrarRecoveredGate(`${node} has recovered its registrar log`, [node], timeouts.master),
@@ -108,25 +108,25 @@ export const buildAgentRollout = (
   { atMost, canaries, soak, failures }: AgentRolloutLimits,
   timeouts: GateTimeouts,
 ): RollingPart<Action, Check> => {
-  const baseline = listAppsMissingTasks(appBaselines)
+  const appsMissingTasks = listAppsMissingTasks(appBaselines)
   return rolling(
     'agents',
     'Agents',
     { order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: timeouts.cluster },
     agents.map(({ name: node, id }) =>
       lane(node, [
-        agentCanStartGate(node, nodeOperation.version(node), nodeOperation.reinstalls, timeouts.cluster),
+        agentCanStartGate(node, nodeOperation.version(node), nodeOperation.isReinstall, timeouts.cluster),
         // After the soak time, this gate shows whether the canary agents made any app less healthy.
         gate(
           'apps-no-worse',
           'Apps are as healthy as before',
-          { ask: 'apps-no-worse', node, baseline },
+          { ask: 'apps-no-worse', node, baseline: appsMissingTasks },
           timeouts.agent,
         ),
         tasksSurviveGate(
           node,
           taskFacts,
-          nodeOperation.reinstalls ? toUpgradeTarget(nodeOperation.version(node), nodeOperation.packages) : undefined,
+          nodeOperation.isReinstall ? toUpgradeTarget(nodeOperation.version(node), nodeOperation.packages) : undefined,
           timeouts.agent,
         ),
         nodeOperation.step(node),

@@ -10,7 +10,7 @@ export interface PruneBackupsPlanOptions {
   readonly rules: RetentionRules
   /** The backups to delete, oldest first, so that an interrupted prune has deleted the oldest. */
   readonly remove: readonly { readonly backup: string; readonly because: string }[]
-  readonly leftovers: readonly { readonly backup: string; readonly what: string }[]
+  readonly leftovers: readonly { readonly backupName: string; readonly description: string }[]
   /** The keys of unfinished uploads that don't belong to an incomplete backup. */
   readonly uploads: readonly string[]
   /** The age in seconds after which the partial files of an interrupted backup are deleted. */
@@ -45,11 +45,11 @@ export function buildPruneBackupsPlan(options: PruneBackupsPlanOptions): DcosPla
         ),
       ),
       stage('clear', 'Delete leftovers of interrupted backups', [
-        ...leftovers.map(({ backup, what }) =>
-          step(backup, `Delete what is left of ${backup}: ${what}`, {
+        ...leftovers.map(({ backupName, description }) =>
+          step(backupName, `Delete what is left of ${backupName}: ${description}`, {
             do: 'remove-leftover',
             store,
-            backup,
+            backup: backupName,
             olderThan: olderThanSeconds,
           }),
         ),

@@ -32,7 +32,7 @@ export function buildMasterZookeeperRebuildPlan(options: RebuildZookeeperOptions
       registrarRecoveredGate('Mesos: the other masters have their registrar logs', sourceNodes, timeouts.cluster),
       readyForSwapGate('zookeeper', { ...options, masters: [node] }, `${node} is reachable and has enough disk space`),
     ],
-    steps: [],
+    prepareSteps: [],
   })
 }
 
@@ -51,7 +51,7 @@ export function buildEnsembleMemberRebuildPlan(options: CommonOptions & { readon
         timeouts.cluster,
       ),
     ],
-    steps: hasNoUnit ? [installZookeeperUnitStep(node)] : [],
+    prepareSteps: hasNoUnit ? [installZookeeperUnitStep(node)] : [],
   })
 }
 
@@ -60,10 +60,10 @@ interface KindSpecifics {
   readonly runbook: RunbookName
   readonly nodeNoun: 'master' | 'member'
   readonly gates: readonly Gate<Check>[]
-  readonly steps: readonly Step<Action>[]
+  readonly prepareSteps: readonly Step<Action>[]
 }
 
-function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, steps }: KindSpecifics): DcosPlan {
+function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, prepareSteps }: KindSpecifics): DcosPlan {
   const { cluster, node, sourceNodes, minKib, notes, accepted, timeouts } = options
   const masters = [node]
   const sourcesText = formatFullList(sourceNodes)
@@ -90,7 +90,7 @@ function buildRebuildPlan(options: CommonOptions, { runbook, nodeNoun, gates, st
       ]),
       stage('lay', 'Prepare an empty data folder', [
         step('empty', `Prepare an empty data folder on ${node}`, { do: 'lay-empty-zookeeper', node, room: minKib }),
-        ...steps,
+        ...prepareSteps,
       ]),
       stage('swap', `Stop ZooKeeper on ${node} and switch to the empty folder`, [
         // Check the other servers again after ZooKeeper has stopped: they must have everything that this node wrote

@@ -22,22 +22,22 @@ type StageDataAction = ActionOf<'lay-zookeeper-image' | 'lay-log-image' | 'lay-e
 type CheckOf<K extends Check['ask']> = Extract<Check, { ask: K }>
 
 export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'accepted'> {
-  readonly summary: readonly Note[]
+  readonly summaryNotes: readonly Note[]
   readonly notes: readonly Note[]
   readonly version: string
   readonly packages: string | undefined
   /** One for each master. */
   readonly holds: readonly ActionOf<'hold-master'>[]
   readonly saveActions: readonly ActionOf<'save-master-data'>[]
-  readonly files: readonly ActionOf<'restore-master-files'>[]
-  readonly installs: readonly ActionOf<'install-node'>[]
+  readonly restoreFileActions: readonly ActionOf<'restore-master-files'>[]
+  readonly installActions: readonly ActionOf<'install-node'>[]
   readonly startsEmpty: ActionOf<'prepare-data-folders'>['startsEmpty']
   readonly data: {
-    readonly zookeeper: StageDataAction
-    readonly logs: StageDataAction
-    readonly etcd: StageDataAction | undefined
+    readonly zookeeperAction: StageDataAction
+    readonly mesosLogs: StageDataAction
+    readonly etcdAction: StageDataAction | undefined
   }
-  readonly zookeeperServes: CheckOf<'restored-data-serves'>
+  readonly zookeeperServesCheck: CheckOf<'restored-data-serves'>
   /** Undefined before DC/OS 2.1. Only the backup's etcd has the keys of the v2 API, also if a survivor's data is used. */
   readonly calico: { readonly source: PinnedBackupObject | undefined } | undefined
   /** The addresses that masters have had, and that none has now. */
@@ -45,11 +45,11 @@ export interface RecoveryOptions extends Pick<DcosPlan, 'cluster' | 'title' | 'a
   readonly masterLists: readonly ActionOf<'write-master-list'>[]
   readonly iam: PinnedBackupObject | undefined
   /** The agents that may have taken the id of a newly installed cluster. */
-  readonly resets: readonly ActionOf<'reset-cluster-id'>[]
+  readonly idResets: readonly ActionOf<'reset-cluster-id'>[]
   readonly agents: CheckOf<'agents-returned'>['agents']
   /** True if the operator has accepted that tasks end which the recovered data does not know. */
   readonly mayEndTasks: boolean
-  readonly marathon: CheckOf<'marathon-recovered'>
+  readonly marathonCheck: CheckOf<'marathon-recovered'>
   readonly timeouts: GateTimeouts
 }
 
@@ -82,10 +82,10 @@ function onEachNode(
 }
 
 export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
-  const { cluster, title, summary, notes, accepted, version, packages, data, iam, calico, timeouts } = options
+  const { cluster, title, summaryNotes, notes, accepted, version, packages, data, iam, calico, timeouts } = options
   const masters = options.holds.map(({ node }) => node)
   const [firstMaster = ''] = masters
-  const { frameworkId } = options.marathon
+  const { frameworkId } = options.marathonCheck
   const addresses = options.formerAddresses
   const steady = Math.min(maxRegistrationBackoffSeconds, timeouts.master.within / 4)
   const lateAgentsTiming = { ...timeouts.cluster, within: timeouts.cluster.within + steady, steady }
@@ -95,9 +95,9 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
     masters.map(node => ({ do: 'release-services', node, services }) as const)
   // ZooKeeper comes last: a later recovery takes all data beside this cluster's ZooKeeper for this cluster's.
   const dataKinds = [
-    { what: 'replicated-log', name: "Mesos' logs", lay: data.logs },
-    ...(data.etcd ? [{ what: 'etcd', name: "etcd's data", lay: data.etcd } as const] : []),
-    { what: 'zookeeper', name: "ZooKeeper's data", lay: data.zookeeper },
+    { dataKind: 'replicated-log', dataLabel: "Mesos' logs", lay: data.mesosLogs },
+    ...(data.etcdAction ? [{ dataKind: 'etcd', dataLabel: "etcd's data", lay: data.etcdAction } as const] : []),
+    { dataKind: 'zookeeper', dataLabel: "ZooKeeper's data", lay: data.zookeeperAction },
   ] as const
   return {
     format: 1,
@@ -106,8 +106,8 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
     onFailure: 'pause',
     cluster,
     title,
-    summary: { title: 'What comes back', lines: summary.map(getNoteText) },
-    ...toNoteFields([...summary, ...notes]),
+    summary: { title: 'What comes back', lines: summaryNotes.map(getNoteText) },
+    ...toNoteFields([...summaryNotes, ...notes]),
     notes: notes.map(getNoteText),
     accepted,
     stages: nonEmptyStages(
@@ -117,17 +117,17 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
       // No ZooKeeper starts before all have the same data, since empty masters would outvote a survivor.
       buildNodeStage('stop', 'Stop DC/OS, and keep it stopped', options.holds),
       buildNodeStage('save', 'Save the surviving data', options.saveActions),
-      buildNodeStage('files', "Put the masters' own files back", options.files),
-      buildNodeStage('install', `Install DC/OS ${version}`, options.installs),
+      buildNodeStage('files', "Put the masters' own files back", options.restoreFileActions),
+      buildNodeStage('install', `Install DC/OS ${version}`, options.installActions),
       buildNodeStage(
         'folders',
         'Prepare the data folders',
         masters.map(node => ({ do: 'prepare-data-folders', node, startsEmpty: options.startsEmpty }) as const),
       ),
       stage('data', 'Put the same data on every master', [
-        ...dataKinds.map(({ what, name, lay }) => step(`${what}/copy`, `Copy ${name}`, lay)),
-        ...dataKinds.map(({ what, name }) =>
-          step(`${what}/switch`, `Switch to ${name}`, { do: 'put-data-in-place', what, masters }),
+        ...dataKinds.map(({ dataKind, dataLabel, lay }) => step(`${dataKind}/copy`, `Copy ${dataLabel}`, lay)),
+        ...dataKinds.map(({ dataKind, dataLabel }) =>
+          step(`${dataKind}/switch`, `Switch to ${dataLabel}`, { do: 'put-data-in-place', what: dataKind, masters }),
         ),
       ]),
       stage(
@@ -149,16 +149,16 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
       stage('masters', 'Wait for the masters', [
         exhibitorAllServingGate(masters, timeouts.master),
         zookeeperQuorumGate(masters, timeouts.master),
-        gate('restored', 'ZooKeeper serves the recovered data', options.zookeeperServes, timeouts.cluster),
+        gate('restored', 'ZooKeeper serves the recovered data', options.zookeeperServesCheck, timeouts.cluster),
         ...mesosRegistryWritableGates(masters, timeouts.master),
-        ...(data.etcd ? [etcdRestoredGate(masters, timeouts.master)] : []),
+        ...(data.etcdAction ? [etcdRestoredGate(masters, timeouts.master)] : []),
       ]),
       stage(
         'iam',
         'Restore the IAM database',
         iam ? buildRestoreIamParts({ masters, node: firstMaster, source: iam, timeouts }) : [],
       ),
-      buildNodeStage('cluster-id', 'Put the old cluster id back where an agent has lost it', options.resets),
+      buildNodeStage('cluster-id', 'Put the old cluster id back where an agent has lost it', options.idResets),
       stage('agents', 'Wait for the agents', [
         gate(
           'returned',
@@ -181,7 +181,7 @@ export function buildRecoveryPlan(options: RecoveryOptions): DcosPlan {
       buildNodeStage('open', 'Start Marathon, Metronome and Admin Router', buildReleaseActions(frontServices)),
       ...(calico ? [buildCalicoStage(masters, calico.source, timeouts.master)] : []),
       stage('after', 'Check the recovered cluster', [
-        gate('marathon', 'One Marathon runs, with its tasks', options.marathon, timeouts.master),
+        gate('marathon', 'One Marathon runs, with its tasks', options.marathonCheck, timeouts.master),
         ...masters.map(node => {
           const healthyGate = nodeHealthyGate(node, 'master', { version: () => version, packages }, timeouts.master)
           return { ...healthyGate, id: `${node}/${healthyGate.id}` }

@@ -28,14 +28,14 @@ export const emptyMachineAcceptFlagValue = 'empty-machine'
 
 export interface ReinstallOptions extends BasePlanOptions {
   readonly masters: readonly NodeName[]
-  readonly install: ActionOf<'install-node'>
+  readonly installAction: ActionOf<'install-node'>
   /**
    * The SHA-256 of the package ids in the install script. It identifies the configuration, which is part of the
    * packages.
    */
   readonly packages: string
   /** Descriptions of what the node loses in the reinstallation, one line each. */
-  readonly losses: readonly string[]
+  readonly lossLines: readonly string[]
   readonly timeouts: GateTimeouts
 }
 
@@ -46,16 +46,16 @@ interface MasterDetails {
    * The agents to check afterwards: only those that work now, because others may be waiting for their own
    * reinstallation.
    */
-  readonly agents: readonly AgentNameAddressAndId[]
+  readonly workingAgents: readonly AgentNameAddressAndId[]
   readonly marathon: ClusterFacts['marathon']
 }
 
 export function buildReinstallMasterPlan(
   options: ReinstallOptions,
-  { tls, agents, marathon }: MasterDetails,
+  { tls, workingAgents, marathon }: MasterDetails,
 ): DcosPlan {
-  const { masters, install, timeouts } = options
-  const { node } = install
+  const { masters, installAction, timeouts } = options
+  const { node } = installAction
   const otherMasters = masters.filter(master => master !== node)
   const otherMasterGates = [
     ...[
@@ -91,26 +91,26 @@ export function buildReinstallMasterPlan(
       healthyGate(options, 'master'),
       oneMesosLeaderGate(masters, timeouts.master),
       databasesReplicatedGate(masters, timeouts.master),
-      healthyAsBeforeGate(agents, marathon, timeouts.master),
+      healthyAsBeforeGate(workingAgents, marathon, timeouts.master),
     ]),
   )
 }
 
 interface AgentDetails {
   /** Drain options, if the agent still runs and Mesos can drain it. */
-  readonly drain: DrainAgentsPlanOptions | undefined
+  readonly drainOptions: DrainAgentsPlanOptions | undefined
   /** The agent's id, if it currently accepts tasks. */
-  readonly activeAs: string | undefined
+  readonly activeId: string | undefined
   /** Earlier agent ids of this host that are no longer on its disk. */
-  readonly oldIds: readonly string[]
+  readonly oldAgentIds: readonly string[]
 }
 
 export function buildReinstallAgentPlan(
   options: ReinstallOptions,
-  { drain, activeAs, oldIds }: AgentDetails,
+  { drainOptions, activeId, oldAgentIds }: AgentDetails,
 ): DcosPlan {
-  const { masters, install, timeouts } = options
-  const { node, address, version } = install
+  const { masters, installAction, timeouts } = options
+  const { node, address, version } = installAction
   const activeAgentGates = [
     gate(
       'no-running-step',
@@ -119,7 +119,7 @@ export function buildReinstallAgentPlan(
       timeouts.cluster,
     ),
     // Without a drain the agent goes down with its tasks, so no other agent may be down.
-    ...(drain ? [] : [agentsRegisteredGate('all-known', timeouts.cluster)]),
+    ...(drainOptions ? [] : [agentsRegisteredGate('all-known', timeouts.cluster)]),
     gate(
       'attributes-kept',
       `${node} keeps its attributes and resources`,
@@ -131,17 +131,17 @@ export function buildReinstallAgentPlan(
     options,
     stage('preflight', `Check Mesos and ${node}`, [
       ...mesosRegistryWritableGates(masters, timeouts.cluster),
-      ...(activeAs ? activeAgentGates : []),
+      ...(activeId ? activeAgentGates : []),
     ]),
     stage(
       'drain',
       `Move the tasks away from ${node}`,
-      drain?.agents.flatMap(agent => buildDrainAgentSteps(agent, drain)) ?? [],
+      drainOptions?.agents.flatMap(agent => buildDrainAgentSteps(agent, drainOptions)) ?? [],
     ),
     stage('install', 'Install DC/OS', [
       // Deactivate the agent so that a resumed run continues after this step, not at the drain's gates, which can't
       // pass once Mesos has lost the agent.
-      ...(drain?.agents ?? []).map(({ id }) =>
+      ...(drainOptions?.agents ?? []).map(({ id }) =>
         step('deactivate', `Keep new tasks away from ${node}`, { do: 'deactivate-agent', node, id }),
       ),
       installStep(options),
@@ -149,16 +149,16 @@ export function buildReinstallAgentPlan(
     stage('after', `Put ${node} back to work`, [
       healthyGate(options, 'agent'),
       gate('agent-joined', `${node} is back in Mesos`, { ask: 'agent-joined', node }, timeouts.agent),
-      ...(drain && activeAs
+      ...(drainOptions && activeId
         ? [
-            step('activate', `Activate ${node}`, { do: 'activate-agent', node, id: activeAs }),
-            agentActiveGate('active', node, activeAs, timeouts.agent),
+            step('activate', `Activate ${node}`, { do: 'activate-agent', node, id: activeId }),
+            agentActiveGate('active', node, activeId, timeouts.agent),
           ]
         : []),
-      ...oldIds.map(id =>
-        step(`forget-${id}`, `Forget its old id ${id}`, {
+      ...oldAgentIds.map(oldId =>
+        step(`forget-${oldId}`, `Forget its old id ${oldId}`, {
           do: 'mark-agent-gone',
-          id,
+          id: oldId,
           host: { node, address },
           mayReturn: false,
         }),
@@ -167,19 +167,19 @@ export function buildReinstallAgentPlan(
   )
 }
 
-const installStep = ({ install }: ReinstallOptions) =>
-  step('node', `Install DC/OS ${install.version} on ${install.node}`, install)
+const installStep = ({ installAction }: ReinstallOptions) =>
+  step('node', `Install DC/OS ${installAction.version} on ${installAction.node}`, installAction)
 
-const healthyGate = ({ install, packages, timeouts }: ReinstallOptions, role: 'master' | 'agent') =>
-  nodeHealthyGate(install.node, role, { version: () => install.version, packages }, timeouts[role])
+const healthyGate = ({ installAction, packages, timeouts }: ReinstallOptions, role: 'master' | 'agent') =>
+  nodeHealthyGate(installAction.node, role, { version: () => installAction.version, packages }, timeouts[role])
 
 const buildPlan = (
-  { cluster, install, losses, notes, accepted }: ReinstallOptions,
+  { cluster, installAction, lossLines, notes, accepted }: ReinstallOptions,
   ...stages: DcosPlan['stages']
 ): DcosPlan => ({
   ...resumablePlanFields('reinstall-node', cluster),
-  title: `Reinstall DC/OS ${install.version} on ${install.node} of ${cluster.name}`,
-  ...(losses.length > 0 && { summary: { title: `What ${install.node} does not get back`, lines: losses } }),
+  title: `Reinstall DC/OS ${installAction.version} on ${installAction.node} of ${cluster.name}`,
+  ...(lossLines.length > 0 && { summary: { title: `What ${installAction.node} does not get back`, lines: lossLines } }),
   ...toNoteFields(notes),
   accepted,
   stages: nonEmptyStages(...stages),

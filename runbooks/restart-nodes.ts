@@ -34,11 +34,11 @@ export interface RollingDcosRestartOptions {
   /** The agents that Mesos lists and that are not being restarted. */
   readonly otherAgents: readonly AgentNameAddressAndId[]
   /** Agents that were asked for, but whose machines are down for maintenance. */
-  readonly inMaintenance?: readonly NodeName[]
+  readonly agentsInMaintenance?: readonly NodeName[]
   readonly marathon: ClusterFacts['marathon']
   readonly tasks: TaskFacts
   readonly reason: string
-  readonly limits: AgentRolloutLimits
+  readonly agentLimits: AgentRolloutLimits
   readonly timeouts: GateTimeouts
   readonly accepted: readonly AcceptedRisk[]
 }
@@ -53,7 +53,7 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
   const buildOperation = (role: NodeRole): PerNodeRolloutOperation => ({
     step: node => step('restart', `Restart ${node}`, { do: 'restart-node', node, role }),
     version: node => versionByNode.get(node) ?? '',
-    reinstalls: false,
+    isReinstall: false,
   })
   // Don't require the chosen agents to be active: being inactive may be the reason for the restart.
   const activeAgents = agents.every(({ standing }) => standing !== 'not active')
@@ -81,7 +81,7 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
             `${tasks.ending.length === 0 ? 'The' : 'All other'} tasks keep running while the agent below them restarts.`,
           ),
         ...buildDeactivatedAgentNotes(agents, 'restarted'),
-        ...buildMaintenanceNotes(options.inMaintenance),
+        ...buildMaintenanceNotes(options.agentsInMaintenance),
       ),
     ),
     accepted: options.accepted,
@@ -95,7 +95,7 @@ export function buildRollingDcosRestartPlan(options: RollingDcosRestartOptions):
         buildMasterRollout(allMasters, masterNames, activeAgents, buildOperation('master'), timeouts),
       ]),
       stage('agents', 'Restart the agents', [
-        buildAgentRollout(agents, marathon.apps, tasks, buildOperation('agent'), options.limits, timeouts),
+        buildAgentRollout(agents, marathon.apps, tasks, buildOperation('agent'), options.agentLimits, timeouts),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
         healthyAsBeforeGate(watchedAgents, marathon, timeouts.cluster, masters.length > 0 ? {} : { otherAgents }),

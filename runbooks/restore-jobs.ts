@@ -19,7 +19,7 @@ export interface ComparedJob {
   /** The digests of the job's parts as Metronome has them when the plan is made. */
   readonly was: readonly string[]
   /** The ids of the job's enabled schedules in the backup. */
-  readonly runsBy: readonly string[]
+  readonly enabledScheduleIds: readonly string[]
   /** The ids of jobs that this job depends on. Metronome requires them to exist, and refuses to delete them. */
   readonly dependsOn: readonly string[]
 }
@@ -70,7 +70,7 @@ function describeChanges(
   const changeTexts = filterByStatus('differs').map(({ id, fields }) => `${id} (${fields.join(', ')})`)
   const buildNote = (notePrefix: string, jobsText: string, toNote = (noteText: string): Note => noteText) =>
     jobsText !== '' && toNote(`${notePrefix}: ${jobsText}.`)
-  const scheduledJobs = jobsToPut.filter(({ runsBy }) => runsBy.length > 0)
+  const scheduledJobs = jobsToPut.filter(({ enabledScheduleIds }) => enabledScheduleIds.length > 0)
   return omitFalse<Note>(
     jobsToPut.length + jobsToRemove.length === 0 && changeNote('There is nothing to do.'),
     buildNote('Will create', formatJobIds(filterByStatus('missing')), changeNote),

@@ -18,7 +18,7 @@ export function buildRestoreSubtreePlan(
   { cluster, masters }: ClusterAndMasterNames,
   subtreeRestore: SubtreeRestore,
   previewNotes: readonly Note[],
-  accepted: readonly AcceptedRisk[],
+  acceptedRisks: readonly AcceptedRisk[],
   timing: GateTiming,
   stoppedApps: readonly StoppedApplication[] = [],
 ): DcosPlan {
@@ -28,7 +28,7 @@ export function buildRestoreSubtreePlan(
     ...resumablePlanFields('restore', cluster),
     title: `Restore ${targetText} of ${cluster.name} from ${source.backup}`,
     ...toNoteFields(previewNotes),
-    accepted,
+    accepted: acceptedRisks,
     stages: nonEmptyStages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorumGate(masters, timing)]),
       stage('subtree', 'Restore the subtree', [

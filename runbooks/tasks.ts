@@ -8,9 +8,9 @@ import type { Gate, GateTiming, NodeName } from '../src/plan/types.ts'
 
 type UpgradeTarget = NonNullable<Extract<Check, { ask: 'tasks-survive' }>['target']>
 
-export const toUpgradeTarget = (version: string, packages: string | undefined): UpgradeTarget => ({
+export const toUpgradeTarget = (version: string, packagesDigest: string | undefined): UpgradeTarget => ({
   version,
-  ...(packages !== undefined && { packages }),
+  ...(packagesDigest !== undefined && { packages: packagesDigest }),
 })
 
 /** Stands right before the step, since jobs start at any time. Their end is waited for. */
@@ -27,11 +27,11 @@ export function tasksSurviveGate(
   return gate('tasks-survive', title, check, { ...timing, steady: 0 })
 }
 
-export const rehearseTasksGate = (node: NodeName, target: UpgradeTarget, timing: GateTiming): Gate<Check> =>
+export const rehearseTasksGate = (node: NodeName, upgradeTarget: UpgradeTarget, timing: GateTiming): Gate<Check> =>
   gate(
     'tasks-survive',
     `No task on ${node} would end`,
-    { ask: 'tasks-survive', node, target, accepted: [], acceptedFrameworks: [], isRehearsal: true },
+    { ask: 'tasks-survive', node, target: upgradeTarget, accepted: [], acceptedFrameworks: [], isRehearsal: true },
     timing,
   )
 

@@ -33,11 +33,11 @@ export const trustEmptySnapshotLine = 'snapshot.trust.empty=true'
 
 interface MemberUpgrade {
   readonly node: NodeName
-  readonly from: string
+  readonly fromVersion: string
   /** The lines that zoo.cfg needs for the new version. */
-  readonly lines: readonly string[]
+  readonly zooCfgLines: readonly string[]
   readonly needsLogback: boolean
-  readonly install: { readonly archive: PinnedArchive; readonly programs: ProgramSwitch } | InstallCommand
+  readonly installMethod: { readonly archive: PinnedArchive; readonly programs: ProgramSwitch } | InstallCommand
 }
 
 export interface EnsembleUpgradeOptions extends MemberRolloutOptions {
@@ -59,9 +59,9 @@ export function buildEnsembleUpgradePlan(
   backupSteps: readonly PlanPart<Action, Check>[],
 ): DcosPlan {
   const { to, members, allMembers, timeouts } = options
-  const stagingSteps = members.flatMap(({ node, install }) =>
-    'archive' in install
-      ? [{ node, work: step('stage', `Prepare ${node}`, { do: 'stage-archive', node, ...install }) }]
+  const stagingSteps = members.flatMap(({ node, installMethod }) =>
+    'archive' in installMethod
+      ? [{ node, nodeStep: step('stage', `Prepare ${node}`, { do: 'stage-archive', node, ...installMethod }) }]
       : [],
   )
   return {
@@ -71,7 +71,7 @@ export function buildEnsembleUpgradePlan(
     ...toNoteFields([
       ...options.notes,
       ...options.warnings,
-      ...(members.some(({ lines }) => lines.length > 0) ? [configManagementNote] : []),
+      ...(members.some(({ zooCfgLines }) => zooCfgLines.length > 0) ? [configManagementNote] : []),
       ...buildMemberRolloutNotes(options),
     ]),
     ...(options.warnings.length > 0 && { reportNotes: options.warnings }),
@@ -80,7 +80,7 @@ export function buildEnsembleUpgradePlan(
       stage('backup', 'Take a backup', [...backupSteps, ...copyBackupSteps(options.copies)]),
       stage('stage', 'Prepare the members while they keep running', [
         atOnce('archives', 'Unpacking', stagingSteps, 0, timeouts.cluster),
-        ...options.withoutUnit.map(installZookeeperUnitStep),
+        ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
       upgradeTrialStage(options, false),
       stage('members', `Upgrade ${rolloutOrderTitle}`, [
@@ -97,13 +97,13 @@ export function buildEnsembleUpgradePlan(
 /** The operator's command is never tried: the trial then has today's programs. A rehearsal has unpacked no archive. */
 const upgradeTrialStage = ({ members, to }: EnsembleUpgradeOptions, isRehearsal: boolean): Stage<Action, Check> =>
   trialStage(
-    members.map(({ node, lines, needsLogback: logback, install }) => ({
+    members.map(({ node, zooCfgLines, needsLogback, installMethod }) => ({
       node,
-      lines,
-      logback,
-      ...('archive' in install && (isRehearsal ? install : { programs: install.programs })),
+      lines: zooCfgLines,
+      logback: needsLogback,
+      ...('archive' in installMethod && (isRehearsal ? installMethod : { programs: installMethod.programs })),
     })),
-    members.every(({ install }) => 'archive' in install) ? to : undefined,
+    members.every(({ installMethod }) => 'archive' in installMethod) ? to : undefined,
   )
 
 /** A script may run the same upgrade again. Its runbook has another name, so that no rollback takes it for an upgrade. */
@@ -119,15 +119,15 @@ export const buildNothingToUpgradePlan = (options: EnsembleUpgradeOptions): Dcos
 })
 
 const describeVersionStep = ({ cluster, members, to }: EnsembleUpgradeOptions): string =>
-  `${cluster.name} from ZooKeeper ${formatFullList([...new Set(members.map(({ from }) => from))])} to ${to}`
+  `${cluster.name} from ZooKeeper ${formatFullList([...new Set(members.map(({ fromVersion }) => fromVersion))])} to ${to}`
 
 function preflightGates(
   { to, members, allMembers, requiredKib, timeouts }: EnsembleUpgradeOptions,
   clusterTiming = timeouts.cluster,
 ): readonly Gate<Check>[] {
-  const targetMembers = members.map(({ node, install }) => ({
+  const targetMembers = members.map(({ node, installMethod }) => ({
     node,
-    ...('programs' in install && { programs: install.programs }),
+    ...('programs' in installMethod && { programs: installMethod.programs }),
   }))
   return [
     membersServeGate(allMembers, { cluster: clusterTiming }),
@@ -144,7 +144,7 @@ function preflightGates(
 const atOnce = (
   rolloutId: string,
   rolloutTitle: string,
-  nodeSteps: readonly { readonly node: NodeName; readonly work: Step<Action> }[],
+  nodeSteps: readonly { readonly node: NodeName; readonly nodeStep: Step<Action> }[],
   maxFailures: number,
   timing: GateTiming,
 ): RollingPart<Action, Check> =>
@@ -152,42 +152,42 @@ const atOnce = (
     rolloutId,
     rolloutTitle,
     nodesInParallel(Math.max(1, Math.min(maxNodesAtOnce, nodeSteps.length)), maxFailures, timing),
-    nodeSteps.map(({ node, work }) => lane(node, [work])),
+    nodeSteps.map(({ node, nodeStep }) => lane(node, [nodeStep])),
   )
 
 function upgradeWork(
-  { node, from, lines, needsLogback: logback, install }: MemberUpgrade,
+  { node, fromVersion, zooCfgLines, needsLogback: logback, installMethod }: MemberUpgrade,
   { to, timeouts }: EnsembleUpgradeOptions,
 ): MemberWork {
-  const settingsStep = step('settings', `Configure ${node}`, { do: 'add-settings', node, lines, logback })
+  const settingsStep = step('settings', `Configure ${node}`, { do: 'add-settings', node, lines: zooCfgLines, logback })
   const upgradeAction: Action =
-    'programs' in install
-      ? { do: 'switch-programs', node, programs: install.programs }
-      : { do: 'run-install-command', node, from, to, ...install }
+    'programs' in installMethod
+      ? { do: 'switch-programs', node, programs: installMethod.programs }
+      : { do: 'run-install-command', node, from: fromVersion, to, ...installMethod }
   const removeTrustSteps = [
     gate('has-snapshot', `${node} has written a snapshot`, { ask: 'member-has-snapshot', node }, timeouts.cluster),
     removeSettingsStep(node, [trustEmptySnapshotLine]),
   ]
   return {
     node,
-    version: to,
-    preParts: lines.length > 0 || logback ? [settingsStep] : [],
+    expectedVersion: to,
+    preParts: zooCfgLines.length > 0 || logback ? [settingsStep] : [],
     restart: step('upgrade', `Upgrade ${node}`, upgradeAction),
     mustStaySame: true,
-    postParts: lines.includes(trustEmptySnapshotLine) ? removeTrustSteps : [],
+    postParts: zooCfgLines.includes(trustEmptySnapshotLine) ? removeTrustSteps : [],
   }
 }
 
-const removeSettingsStep = (node: NodeName, lines: readonly string[]): Step<Action> =>
-  step('remove-settings', `Reconfigure ${node}`, { do: 'remove-settings', node, lines })
+const removeSettingsStep = (node: NodeName, zooCfgLines: readonly string[]): Step<Action> =>
+  step('remove-settings', `Reconfigure ${node}`, { do: 'remove-settings', node, lines: zooCfgLines })
 
 export function buildEnsembleRehearsalPlan(options: EnsembleUpgradeOptions, storeLocation: string): DcosPlan {
-  const rehearsalSteps = options.members.map(({ node, install }) => ({
+  const rehearsalSteps = options.members.map(({ node, installMethod }) => ({
     node,
-    work: step('rehearse', `Rehearse ${node}`, {
+    nodeStep: step('rehearse', `Rehearse ${node}`, {
       do: 'rehearse-member',
       node,
-      ...('archive' in install && { staging: install }),
+      ...('archive' in installMethod && { staging: installMethod }),
     }),
   }))
   return {
@@ -248,14 +248,14 @@ export function buildEnsembleRollbackPlan(
     // The old version ignores the settings, and the new one needs them until it is gone.
     return {
       node,
-      version,
+      expectedVersion: version,
       gates: [readsDataGate, trialStartGate([{ node, programs }], version)],
       restart: rollbackStep,
       postParts: settingsSteps,
     }
   })
   const memberNames = memberRollbacks.map(({ node }) => node)
-  const [rollbackVersion, ...otherVersions] = new Set(memberWork.map(member => member.version))
+  const [rollbackVersion, ...otherVersions] = new Set(memberWork.map(member => member.expectedVersion))
   return {
     ...buildCommonMemberPlanFields(options),
     runbook: 'roll-back-ensemble',
@@ -270,7 +270,7 @@ export function buildEnsembleRollbackPlan(
     stages: nonEmptyStages(
       stage('preflight', 'Check the hosts', [
         membersReadyGate(memberNames, 0, timeouts),
-        ...options.withoutUnit.map(installZookeeperUnitStep),
+        ...options.noUnitNodes.map(installZookeeperUnitStep),
       ]),
       stage('members', `Roll back ${rolloutOrderTitle}`, [buildMemberRollout(memberWork, options)]),
       stage('after', 'Check the ensemble', [

@@ -12,27 +12,27 @@ import { oneMesosLeaderGate, zookeeperQuorumGate } from './gates.ts'
 
 export interface PackageUpgradeOptions {
   readonly id: string
-  readonly from: string
+  readonly oldPackageVersion: string
   /** The app's version in Marathon when the plan is made. */
-  readonly oldVersion: string | null
+  readonly oldAppVersion: string | null
   readonly source: CosmosPackageSource
-  readonly changes: readonly string[]
+  readonly changedFields: readonly string[]
   /** Fields that were changed directly in Marathon instead of through options; undefined if unknown. */
   readonly lost: readonly string[] | undefined
   /** The names of the stored package options that the new version does not have. */
   readonly ignoredOptions: readonly string[]
   readonly canGoBack: boolean
   readonly hasPlans: { readonly before: boolean; readonly after: boolean }
-  readonly remarks: readonly string[]
+  readonly extraNotes: readonly string[]
   readonly accepted: readonly AcceptedRisk[]
-  readonly backup: Parameters<typeof buildBackupSteps>[0]
+  readonly backupOptions: Parameters<typeof buildBackupSteps>[0]
   readonly timeouts: { readonly cluster: GateTiming; readonly agent: GateTiming }
   /** The timeout in seconds for the service's own deployment plan. */
   readonly timeoutSeconds: number
 }
 
 export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, options: PackageUpgradeOptions): DcosPlan {
-  const { id, from, oldVersion, source, hasPlans, timeouts, ignoredOptions } = options
+  const { id, oldPackageVersion, oldAppVersion, source, hasPlans, timeouts, ignoredOptions } = options
   const { name, version } = source.package
   const masterNames = facts.masters.map(master => master.name)
   const { frameworkId, apps } = facts.marathon
@@ -43,7 +43,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
     gate('plans', `${id} has deployed all its tasks`, { ask: 'plans-complete', app: id }, timing)
   return {
     ...resumablePlanFields('upgrade-package', { name: facts.cluster.name, id: facts.cluster.id }),
-    title: `Upgrade ${id} in ${facts.cluster.name} from ${name} ${from} to ${version}`,
+    title: `Upgrade ${id} in ${facts.cluster.name} from ${name} ${oldPackageVersion} to ${version}`,
     ...(ignoredOptions.length > 0 && {
       summary: {
         title: `${name} ${version} does not have these of your options, so they lose their effect`,
@@ -65,7 +65,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
         ...(hasPlans.before ? [buildPlansGate(timeouts.cluster)] : []),
         buildHealthyGate(timeouts.cluster),
       ]),
-      stage('backup', 'Take a backup', buildBackupSteps(options.backup, timeouts.cluster)),
+      stage('backup', 'Take a backup', buildBackupSteps(options.backupOptions, timeouts.cluster)),
       // Never roll back automatically: the new version may already have converted its data.
       stage('package', `Upgrade ${id}`, [
         step('deploy', `Deploy ${name} ${version}`, {
@@ -73,7 +73,7 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
           kind: 'app',
           id,
           source,
-          was: oldVersion,
+          was: oldAppVersion,
           within: timeouts.agent.within,
         }),
         ...(hasPlans.after ? [buildPlansGate({ ...timeouts.agent, within: options.timeoutSeconds })] : []),
@@ -85,22 +85,22 @@ export function buildPackageUpgradePlan(facts: ClusterFactsWithoutAgents, option
 }
 
 function buildNotes(upgradeOptions: PackageUpgradeOptions): readonly Note[] {
-  const { id, from, source, changes, lost, ignoredOptions, canGoBack, remarks } = upgradeOptions
+  const { id, oldPackageVersion, source, changedFields, lost, ignoredOptions, canGoBack, extraNotes } = upgradeOptions
   return omitFalse<Note>(
-    changeNote(`Changes in its definition: ${changes.join(', ') || "only the package's labels"}.`),
+    changeNote(`Changes in its definition: ${changedFields.join(', ') || "only the package's labels"}.`),
     source.options
       ? `The options in ${source.options.file} replace all stored ones.`
       : `It keeps its ${ignoredOptions.length > 0 ? 'other ' : ''}stored options.`,
     lost === undefined
       ? lossNote(
-          `If you changed ${id} directly in Marathon, that is lost. dcosctl can't tell: Cosmos did not render ${from} as it was installed.`,
+          `If you changed ${id} directly in Marathon, that is lost. dcosctl can't tell: Cosmos did not render ${oldPackageVersion} as it was installed.`,
         )
       : lost.length > 0 &&
           lossNote(`Changed directly in Marathon, and lost unless you set it with --options: ${lost.join(', ')}.`),
-    ...remarks,
+    ...extraNotes,
     'The backup contains its old definition, its options and its state in ZooKeeper, but not the data on its volumes.',
     canGoBack
       ? wayBackNote(`To go back:  dcosctl restore BACKUP --only marathon:${id} --how overwrite`)
-      : wayBackNote(`Point of no return: ${source.package.version} allows no downgrade to ${from}.`),
+      : wayBackNote(`Point of no return: ${source.package.version} allows no downgrade to ${oldPackageVersion}.`),
   )
 }

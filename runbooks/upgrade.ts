@@ -41,9 +41,9 @@ export interface UpgradeOptions {
   readonly agents: AgentRolloutLimits
   readonly timeouts: GateTimeouts
   readonly accepted: readonly AcceptedRisk[]
-  readonly tasks: TaskFacts
+  readonly taskFacts: TaskFacts
   /** Agents whose machines are down for maintenance. */
-  readonly inMaintenance?: readonly NodeName[]
+  readonly skippedAgents?: readonly NodeName[]
   /** Agents that Mesos lists as unreachable. */
   readonly unreachable?: ClusterBaseline['unreachable']
   /** The bundle to serve afterwards, if `upgrade prepare` generated the script. */
@@ -51,7 +51,7 @@ export interface UpgradeOptions {
 }
 
 export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): DcosPlan {
-  const { script, timeouts, tasks } = options
+  const { script, timeouts, taskFacts } = options
   const masterNames = sortLeadersLast(facts.masters).map(({ name }) => name)
   const agents = facts.agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
   const everyNode = [...masterNames, ...agents.map(({ name }) => name)]
@@ -62,7 +62,7 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
   const buildOperation = (role: NodeRole): PerNodeRolloutOperation => ({
     step: node => step('upgrade', `${titleVerb} ${node}`, { do: 'upgrade-node', node, role, script }),
     version: () => script.to,
-    reinstalls: true,
+    isReinstall: true,
     packages: script.packages,
   })
 
@@ -75,10 +75,10 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
     title: isUpgrade
       ? formatUpgradeTitle(facts, script)
       : `Install a new configuration of DC/OS ${script.to} on ${facts.cluster.name}`,
-    ...summarizeEndingTasks(tasks),
+    ...summarizeEndingTasks(taskFacts),
     ...toNoteFields([
       ...(isUpgrade ? buildUpgradeNotes(facts, script) : buildReconfigureNotes(facts)),
-      ...buildMaintenanceNotes(options.inMaintenance),
+      ...buildMaintenanceNotes(options.skippedAgents),
     ]),
     accepted: options.accepted,
     stages: nonEmptyStages(
@@ -106,13 +106,13 @@ export function buildUpgradePlan(facts: ClusterFacts, options: UpgradeOptions): 
       stage('backup-2', 'Back up the upgraded masters', isUpgrade ? secondBackupSteps(options) : []),
 
       stage('agents', `${titleVerb} the agents, starting with a canary`, [
-        buildAgentRollout(agents, facts.marathon.apps, tasks, buildOperation('agent'), options.agents, timeouts),
+        buildAgentRollout(agents, facts.marathon.apps, taskFacts, buildOperation('agent'), options.agents, timeouts),
       ]),
 
       stage('after', 'Compare with the cluster before the upgrade', [
         buildVersionGate(`Every node of the plan runs ${script.to}`, everyNode),
         healthyAsBeforeGate(agents, facts.marathon, timeouts.cluster, { unreachable: options.unreachable }),
-        tasksKeptGate('No framework has lost a task', agents, tasks, timeouts.cluster),
+        tasksKeptGate('No framework has lost a task', agents, taskFacts, timeouts.cluster),
         ...(options.bundle ? buildServeBundleSteps(options.bundle) : []),
       ]),
     ),

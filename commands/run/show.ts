@@ -15,8 +15,8 @@ export default class RunShow extends BaseCommand {
     const { toRunJson, formatRunDetails } = await import('../../src/runs/report.ts')
     const { describeLocalRunProgress } = await import('../../src/runs/local-progress.ts')
     const localRun = await loadRunFromFlags(flags, args.run)
-    const progress = await describeLocalRunProgress(localRun)
-    this.printResult(formatRunDetails(localRun, progress))
-    return { ...toRunJson(localRun), ...(progress === undefined ? {} : { progress }) }
+    const progressText = await describeLocalRunProgress(localRun)
+    this.printResult(formatRunDetails(localRun, progressText))
+    return { ...toRunJson(localRun), ...(progressText === undefined ? {} : { progress: progressText }) }
   }
 }

@@ -70,7 +70,7 @@ export interface ErrorDetails {
   readonly next?: readonly Suggestion[]
   /** Set if the same command would go on with these flags. */
   readonly missingFlags?: readonly MissingFlag[]
-  readonly brief?: BriefError | undefined
+  readonly briefError?: BriefError | undefined
   readonly cause?: unknown
 }
 
@@ -93,8 +93,8 @@ export class DcosctlError extends Error {
     this.state = details.state && linesToText(details.state)
     this.next = (details.next ?? []).map(toSingleLineSuggestion)
     this.missingFlags = [...new Map(details.missingFlags?.map(flag => [JSON.stringify(flag), flag])).values()]
-    const { what = details.what, next = this.next } = details.brief ?? {}
-    this.brief = { ...details.brief, what: linesToText(what), next: next.map(toSingleLineSuggestion) }
+    const { what = details.what, next = this.next } = details.briefError ?? {}
+    this.brief = { ...details.briefError, what: linesToText(what), next: next.map(toSingleLineSuggestion) }
     this.oclif = { exit: this.exitCode }
   }
 
@@ -106,20 +106,20 @@ export class DcosctlError extends Error {
       ...(state && { state: state.split('\n') }),
       next: suggestions,
       missingFlags,
-      brief: suggestions === this.next ? { ...this.brief, what: this.brief.what.split('\n') } : undefined,
+      briefError: suggestions === this.next ? { ...this.brief, what: this.brief.what.split('\n') } : undefined,
       cause,
     })
   }
 
   withState(stateText: string): DcosctlError {
     const { code, message, next, missingFlags, brief, cause } = this
-    const what = message.split('\n')
+    const messageLines = message.split('\n')
     return new DcosctlError(code, {
-      what,
+      what: messageLines,
       state: stateText,
       next,
       missingFlags,
-      brief: { ...brief, what: brief.what.split('\n') },
+      briefError: { ...brief, what: brief.what.split('\n') },
       cause,
     })
   }

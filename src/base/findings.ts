@@ -3,8 +3,8 @@
 const severities = ['note', 'warning', 'error'] as const
 export type Severity = (typeof severities)[number]
 
-export const isSeverityAtLeast = (severity: Severity, minimum: Severity): boolean =>
-  severities.indexOf(severity) >= severities.indexOf(minimum)
+export const isSeverityAtLeast = (severity: Severity, minSeverity: Severity): boolean =>
+  severities.indexOf(severity) >= severities.indexOf(minSeverity)
 
 /** A sort comparator that puts the highest severity first. */
 export const compareWorstFirst = (a: Severity, b: Severity): number => severities.indexOf(b) - severities.indexOf(a)
@@ -14,7 +14,7 @@ interface DetailedProblem {
   /** Overrides the check's own severity with a milder one. */
   readonly severity: Severity
   /** True if the value could not be measured, so there may be no problem at all. */
-  readonly isUnknown?: true
+  readonly isStateUnknown?: true
 }
 
 /** A description of the problem, or undefined if nothing is wrong. */
@@ -24,5 +24,5 @@ export type NodeCheckProblem = string | DetailedProblem | undefined
 export const notMeasuredWarning = (subject: string): DetailedProblem => ({
   message: `can't tell ${subject}`,
   severity: 'warning',
-  isUnknown: true,
+  isStateUnknown: true,
 })

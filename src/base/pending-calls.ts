@@ -2,12 +2,12 @@
 
 const pending = { file: 0, network: 0 }
 
-export async function trackPendingStoreCall<T>(kind: keyof typeof pending, call: () => Promise<T>): Promise<T> {
-  pending[kind] += 1
+export async function trackPendingStoreCall<T>(callKind: keyof typeof pending, call: () => Promise<T>): Promise<T> {
+  pending[callKind] += 1
   try {
     return await call()
   } finally {
-    pending[kind] -= 1
+    pending[callKind] -= 1
   }
 }
 

@@ -44,7 +44,7 @@ type ParsedValues = Record<string, unknown>
 /** A suggested command has `…` where only the operator knows the value. */
 function refusePlaceholders(flags: ParsedValues): void {
   const unchanged = Object.entries(flags)
-    .filter(([, flagValue]) => [flagValue].flat().some(item => item === '…' || item === 'SHA256:…'))
+    .filter(([, flagValue]) => [flagValue].flat().some(value => value === '…' || value === 'SHA256:…'))
     .map(([flagName]) => `--${flagName}`)
   if (unchanged.length > 0) throw usageError(`Put your own value in place of … after ${unchanged.join(' and ')}.`)
 }

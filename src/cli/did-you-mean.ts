@@ -4,13 +4,13 @@ import { type DcosctlError, usageError } from '../base/errors.ts'
 import { type Suggestion, suggest } from '../base/text/suggestion.ts'
 
 /** Returns the known word with the smallest edit distance, or undefined if none is close. A swap counts as one edit. */
-export function findClosestWord(input: string, knownWords: readonly string[]): string | undefined {
-  const maxDistance = Math.max(1, Math.floor(input.length / 3))
+export function findClosestWord(typedWord: string, knownWords: readonly string[]): string | undefined {
+  const maxDistance = Math.max(1, Math.floor(typedWord.length / 3))
   const closeWords = knownWords
-    .filter(word => Math.abs(word.length - input.length) <= maxDistance)
-    .map(word => ({ word, changes: editDistance(input, word) }))
-    .filter(({ changes }) => changes <= maxDistance)
-  return closeWords.toSorted((a, b) => a.changes - b.changes)[0]?.word
+    .filter(word => Math.abs(word.length - typedWord.length) <= maxDistance)
+    .map(word => ({ word, distance: editDistance(typedWord, word) }))
+    .filter(({ distance }) => distance <= maxDistance)
+  return closeWords.toSorted((a, b) => a.distance - b.distance)[0]?.word
 }
 
 /**

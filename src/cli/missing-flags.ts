@@ -5,8 +5,8 @@ import type { MissingFlag } from '../base/errors.ts'
 import { redactUrl } from '../base/redact-url.ts'
 import { type ShellCommand, shell } from '../base/text/suggestion.ts'
 
-const hasFlag = (argv: readonly string[], name: string): boolean =>
-  argv.some(argument => argument === `--${name}` || argument.startsWith(`--${name}=`))
+const hasFlag = (argv: readonly string[], flagName: string): boolean =>
+  argv.some(argument => argument === `--${flagName}` || argument.startsWith(`--${flagName}=`))
 
 /** An acceptance needs a reason, and a command has only one. */
 const withReason = (argv: readonly string[], missingFlags: readonly MissingFlag[]): readonly MissingFlag[] =>
@@ -30,17 +30,17 @@ export function buildWholeCommand(typedArgs: readonly string[], missingFlags: re
 
 /** Continues a long command on further lines, so that a terminal breaks none of its words. */
 export function formatWholeCommand({ args }: ShellCommand, maxColumns = Number.POSITIVE_INFINITY): string {
-  const lines = [' ']
+  const outputLines = [' ']
   for (const arg of args) {
-    const line = lines.pop()
-    lines.push(...(`${line} ${arg} \\`.length > maxColumns ? [`${line} \\`, `    ${arg}`] : [`${line} ${arg}`]))
+    const line = outputLines.pop()
+    outputLines.push(...(`${line} ${arg} \\`.length > maxColumns ? [`${line} \\`, `    ${arg}`] : [`${line} ${arg}`]))
   }
-  return ['The whole command:', ...lines].join('\n')
+  return ['The whole command:', ...outputLines].join('\n')
 }
 
 /** After `--`, they would be arguments. */
-export const addFlags = (argv: readonly string[], flags: readonly string[]): string[] =>
-  argv.toSpliced(argv.includes('--') ? argv.indexOf('--') : argv.length, 0, ...flags)
+export const addFlags = (argv: readonly string[], addedFlags: readonly string[]): string[] =>
+  argv.toSpliced(argv.includes('--') ? argv.indexOf('--') : argv.length, 0, ...addedFlags)
 
 /** True if a flag says that nobody is to be asked, or if a value is empty, which no answer would change. */
 export const forbidsQuestions = (argv: readonly string[]): boolean =>

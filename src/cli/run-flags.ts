@@ -85,8 +85,8 @@ export const applicationFlags = {
 /** Returns the names of the flags that the user typed, leaving out those set by a default. */
 export const listExplicitFlags = (
   flags: Readonly<Record<string, unknown>>,
-  { flags: settings }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
-): readonly string[] => Object.keys(flags).filter(name => settings[name]?.setFromDefault !== true)
+  { flags: metadata }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
+): readonly string[] => Object.keys(flags).filter(flagName => metadata[flagName]?.setFromDefault !== true)
 
 export const buildStoreFlag = (defaultStore: 'main' | 'all' | 'the one that has it') => ({
   store: Flags.string({

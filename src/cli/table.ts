@@ -17,21 +17,21 @@ export function formatTable(
     .join('\n')
 }
 
-function formatRowLines(cells: readonly string[], widths: readonly number[]): readonly string[] {
-  const linesByColumn = cells.map((cell, index) => cellLines(cell, widths[index] ?? 0))
-  const height = Math.max(...linesByColumn.map(columnLines => columnLines.length))
-  return Array.from({ length: height }, (_, lineIndex) =>
+function formatRowLines(cells: readonly string[], columnWidths: readonly number[]): readonly string[] {
+  const linesByColumn = cells.map((cell, columnIndex) => cellLines(cell, columnWidths[columnIndex] ?? 0))
+  const rowLineCount = Math.max(...linesByColumn.map(columnLines => columnLines.length))
+  return Array.from({ length: rowLineCount }, (_, lineIndex) =>
     linesByColumn
-      .map((columnLines, index) => padded(columnLines[lineIndex] ?? '', widths[index] ?? 0))
+      .map((columnLines, columnIndex) => padded(columnLines[lineIndex] ?? '', columnWidths[columnIndex] ?? 0))
       .join(' ')
       .trimEnd(),
   )
 }
 
-function cellLines(cell: string, width: number): readonly string[] {
-  const text = withoutLineBreaks(cell)
-  if (visibleLength(text) <= width) return [text]
-  return wrapText(text, width).flatMap(line => line.match(new RegExp(`.{1,${width}}`, 'gu')) ?? [])
+function cellLines(cell: string, columnWidth: number): readonly string[] {
+  const cellText = withoutLineBreaks(cell)
+  if (visibleLength(cellText) <= columnWidth) return [cellText]
+  return wrapText(cellText, columnWidth).flatMap(line => line.match(new RegExp(`.{1,${columnWidth}}`, 'gu')) ?? [])
 }
 
 const visibleLength = (text: string): number => stripVTControlCharacters(text).length

@@ -9,26 +9,26 @@ const dayMs = 86_400_000
  * Returns the time in ISO 8601, or `none`. A time without a zone is UTC, and one without a date is the next such time.
  * @throws DcosctlError USAGE
  */
-export function parseWindowEnd(text: string, nowMs: number): string {
-  if (text === 'none') return text
-  const [, dateText, timeText = '', zone = 'Z'] =
+export function parseWindowEnd(untilFlagValue: string, nowMs: number): string {
+  if (untilFlagValue === 'none') return untilFlagValue
+  const [, dateText, timeText = '', utcOffset = 'Z'] =
     /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d?\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?$/.exec(
-      text.replace(/UTC$/, 'Z'),
+      untilFlagValue.replace(/UTC$/, 'Z'),
     ) ?? []
   const baseDateText = dateText ?? '1970-01-01'
-  const parsedMs = Date.parse(`${baseDateText}T${timeText.replace(/^\d:/, '0$&')}${zone}`)
+  const parsedMs = Date.parse(`${baseDateText}T${timeText.replace(/^\d:/, '0$&')}${utcOffset}`)
   // Date.parse takes 30 February for a day in March.
   if (Number.isNaN(parsedMs) || !new Date(baseDateText).toISOString().startsWith(baseDateText))
-    throw usageError(`--until takes a time such as 05:00, 05:00+01:00 or 2027-01-31T05:00, not ${text}.`)
+    throw usageError(`--until takes a time such as 05:00, 05:00+01:00 or 2027-01-31T05:00, not ${untilFlagValue}.`)
   const endMs = dateText ? parsedMs : parsedMs + (Math.floor((nowMs - parsedMs) / dayMs) + 1) * dayMs
-  if (endMs <= nowMs) throw usageError(`--until ${text} has passed: it is ${formatUtcMinute(nowMs)}.`)
+  if (endMs <= nowMs) throw usageError(`--until ${untilFlagValue} has passed: it is ${formatUtcMinute(nowMs)}.`)
   return new Date(endMs).toISOString()
 }
 
-export function describeWindowEnd(until: string): string {
-  const endDate = new Date(until)
+export function describeWindowEnd(windowEndIso: string): string {
+  const endDate = new Date(windowEndIso)
   const { timeZone = 'local time' } = new Intl.DateTimeFormat().resolvedOptions()
   const localText = formatUtcMinute(endDate.getTime() - endDate.getTimezoneOffset() * 60_000).replace('UTC', timeZone)
   const localTimeSuffix = endDate.getTimezoneOffset() === 0 ? '' : ` (${localText})`
-  return `No node starts that would not be done by ${formatUtcMinute(until)}${localTimeSuffix}.`
+  return `No node starts that would not be done by ${formatUtcMinute(windowEndIso)}${localTimeSuffix}.`
 }

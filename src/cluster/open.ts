@@ -10,19 +10,19 @@ import { explainOutageByActiveRun } from './lock/explain-outage.ts'
  * Loads the cluster file and runs `work` with the cluster. If it fails while another run holds the lock, the error says
  * so.
  */
-export async function withCluster<T>(flags: ConfigFlag, work: (ctx: ClusterContext) => Promise<T>): Promise<T> {
-  return withClusterFromFile(await loadConfig(flags), work)
+export async function withCluster<T>(flags: ConfigFlag, useCluster: (ctx: ClusterContext) => Promise<T>): Promise<T> {
+  return withClusterFromFile(await loadConfig(flags), useCluster)
 }
 
 /** Like `withCluster`, for a cluster file that is already loaded. */
 export async function withClusterFromFile<T>(
   clusterFile: ClusterFile,
-  work: (ctx: ClusterContext) => Promise<T>,
+  useCluster: (ctx: ClusterContext) => Promise<T>,
   environment = process.env,
 ): Promise<T> {
   const ctx = createClusterContext(clusterFile, environment)
   try {
-    return await work(ctx)
+    return await useCluster(ctx)
   } catch (error) {
     throw addLockSuggestions(await explainOutageByActiveRun(ctx, error), clusterFile.cluster)
   } finally {

@@ -12,7 +12,7 @@ export interface ActiveLanes {
   /** The reason why no further lane may start. */
   haltReason?: RunStopReason
   /** An error from a lane, which is rethrown once all lanes have ended. */
-  failure?: { readonly error: unknown }
+  laneError?: { readonly error: unknown }
   /** Resolved when a lane ends, and then replaced. */
   laneEnded: PromiseWithResolvers<void>
 }

@@ -62,9 +62,9 @@ export function startPollCountdown(
 ): PollCountdown {
   const pauseLengthMs = Math.max(every, minPauseSeconds) * 1000
   const minPollCount = within === 0 ? 1 : Math.max(2, Math.ceil((steady * 1000) / pauseLengthMs) + 1)
-  let usedMs = 0
+  let elapsedMs = 0
   let pollCount = 0
-  const getRemainingMs = (): number => Math.max(0, within * 1000 - usedMs)
+  const getRemainingMs = (): number => Math.max(0, within * 1000 - elapsedMs)
 
   return {
     async ask(runPoll) {
@@ -79,7 +79,7 @@ export function startPollCountdown(
         return await awaitUnlessAborted(Promise.race([runPoll(signal), timeoutPromise]), stopSignal)
       } finally {
         pollCount++
-        usedMs += clock.monotonic() - pollStartMs
+        elapsedMs += clock.monotonic() - pollStartMs
         timeoutPromise.catch(() => {}) // The timeout lost the race, so ignore its rejection.
         pollController.abort()
       }
@@ -87,7 +87,7 @@ export function startPollCountdown(
     async wait(maxMs = pauseLengthMs) {
       const pauseStartMs = clock.monotonic()
       await sleepUnlessAborted(clock, Math.min(pauseLengthMs, Math.max(maxMs, minPauseSeconds * 1000)), stopSignal)
-      usedMs += Math.min(pauseLengthMs, clock.monotonic() - pauseStartMs)
+      elapsedMs += Math.min(pauseLengthMs, clock.monotonic() - pauseStartMs)
     },
     secondsLeft: () => Math.round(getRemainingMs() / 1000),
     isOver: () => getRemainingMs() === 0 && pollCount >= minPollCount,

@@ -33,7 +33,7 @@ export interface RunDriver extends ResumeState {
 }
 
 export function createRunDriver(initialState: RunState, ports: EnginePorts): RunDriver {
-  const { journal, clock, hold, interruption } = ports
+  const { journal, clock, lock, interruption } = ports
   const stateTracker = createRunStateTracker(initialState)
   const failController = new AbortController()
 
@@ -71,7 +71,7 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
 
   function halted(part: PartId): RunStopReason | undefined {
     failController.signal.throwIfAborted()
-    if (hold.lossSignal.aborted) return { part, why: 'claim-lost', reason: errorMessage(hold.lossSignal.reason) }
+    if (lock.lossSignal.aborted) return { part, why: 'claim-lost', reason: errorMessage(lock.lossSignal.reason) }
     if (interruption.stop.aborted || interruption.detach.aborted)
       return { part, why: 'interrupted', reason: interruption.reason ?? 'you stopped it' }
     return undefined
@@ -84,8 +84,8 @@ export function createRunDriver(initialState: RunState, ports: EnginePorts): Run
     tryToRecord,
     emit,
     halted,
-    stopSignal: AbortSignal.any([failController.signal, hold.lossSignal, interruption.stop, interruption.detach]),
-    detachSignal: AbortSignal.any([hold.lossSignal, interruption.detach]),
+    stopSignal: AbortSignal.any([failController.signal, lock.lossSignal, interruption.stop, interruption.detach]),
+    detachSignal: AbortSignal.any([lock.lossSignal, interruption.detach]),
     activeSteps: new Set(),
     underWay: new Set(),
   }
@@ -101,8 +101,8 @@ export function createStepContext(
     run: state.run,
     part,
     attempt,
-    repairs,
-    token: ports.hold.token,
+    mayRepair: repairs,
+    token: ports.lock.token,
     finished: () => finishedActions(state),
     planned: () => listActions(state.plan),
     recordName: name => record({ event: 'step-named', part, name }),

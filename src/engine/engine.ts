@@ -20,9 +20,9 @@ import { probeWhetherStepIsDone } from './step.ts'
  * Runs a plan from its start. `run-started` is on disk before anything else happens. Throws `RunRefusedError` for a
  * plan that it can't run. Throws `JournalWriteError` only after restarting the services that the run had stopped.
  */
-export async function executePlan(plan: Plan, run: string, ports: EnginePorts): Promise<RunOutcome> {
+export async function executePlan(plan: Plan, runId: string, ports: EnginePorts): Promise<RunOutcome> {
   assertRunnablePlan(plan, ports)
-  const startEvent = { event: 'run-started', run, plan, by: getDriverIdentity(ports) } as const
+  const startEvent = { event: 'run-started', run: runId, plan, by: getDriverIdentity(ports) } as const
   const driver = createRunDriver(createInitialRunState(startEvent), ports)
   await driver.record(startEvent)
   return withStopMessages(driver, () => runRemainingParts(driver))
@@ -37,8 +37,8 @@ export async function executeResumedRun(state: RunState, ports: EnginePorts): Pr
   const driver = createRunDriver(state, ports)
   await driver.tryToRecord({ event: 'run-resumed', by: getDriverIdentity(ports) })
   return withStopMessages(driver, async () => {
-    const leftDown = await closeOpenDurings(driver)
-    if (leftDown) return pauseOrFail(driver, leftDown)
+    const cleanupFailure = await closeOpenDurings(driver)
+    if (cleanupFailure) return pauseOrFail(driver, cleanupFailure)
     await dropGoneNodesFromRun(driver)
     await findStepsInProgress(driver)
     return runRemainingParts(driver)
@@ -57,14 +57,14 @@ export async function cleanUpAndAbandonRun(
 ): Promise<RunOutcome> {
   assertResumable(state, ports)
   const driver = createRunDriver(state, ports)
-  const leftDown = await closeOpenDurings(driver)
-  if (leftDown) return pauseOrFail(driver, leftDown)
+  const cleanupFailure = await closeOpenDurings(driver)
+  if (cleanupFailure) return pauseOrFail(driver, cleanupFailure)
   await driver.record({ event: 'run-abandoned', by: operatorName, reason })
   return { run: 'abandoned' }
 }
 
-function getDriverIdentity({ identity, hold }: EnginePorts) {
-  return { ...identity, token: hold.token }
+function getDriverIdentity({ processIdentity, lock }: EnginePorts) {
+  return { ...processIdentity, token: lock.token }
 }
 
 async function runRemainingParts(driver: RunDriver): Promise<RunOutcome> {
@@ -85,9 +85,9 @@ async function finish(driver: RunDriver): Promise<RunOutcome> {
   try {
     missedNodes = (await ports.membership?.findBehind(state.plan, ports.ctx)) ?? []
   } catch (error) {
-    const part = state.plan.stages.at(-1)?.id ?? ''
+    const lastStageId = state.plan.stages.at(-1)?.id ?? ''
     return pauseOrFail(driver, {
-      part,
+      part: lastStageId,
       why: 'gate',
       reason: `can't tell whether nodes have joined: ${errorMessage(error)}`,
     })
@@ -136,15 +136,15 @@ async function findStepsInProgress(driver: RunDriver): Promise<void> {
 }
 
 /** Runs `work`, and on Ctrl-C tells the operator which steps the run is waiting for. */
-async function withStopMessages(driver: RunDriver, work: () => Promise<RunOutcome>): Promise<RunOutcome> {
+async function withStopMessages(driver: RunDriver, executeRun: () => Promise<RunOutcome>): Promise<RunOutcome> {
   const { stop, detach } = driver.ports.interruption
   const announceStopping = (): void => {
     const runningSteps = [...driver.activeSteps]
-    const text =
+    const message =
       runningSteps.length === 0
         ? 'Stopping now.'
         : `Stopping as soon as this is done: ${runningSteps.join(', ')}. Press Ctrl-C again to leave now; it then finishes by itself.`
-    driver.emit({ event: 'stopping', text })
+    driver.emit({ event: 'stopping', text: message })
   }
   const announceDetaching = (): void =>
     driver.emit({
@@ -154,7 +154,7 @@ async function withStopMessages(driver: RunDriver, work: () => Promise<RunOutcom
   stop.addEventListener('abort', announceStopping)
   detach.addEventListener('abort', announceDetaching)
   try {
-    return await work()
+    return await executeRun()
   } finally {
     stop.removeEventListener('abort', announceStopping)
     detach.removeEventListener('abort', announceDetaching)

@@ -60,10 +60,10 @@ export class RunRefusedError extends DcosctlError {
 export class StepStillRunningError extends OperationError {
   override readonly name = 'StepStillRunningError'
   /** Suggested commands for dealing with the step. */
-  readonly advice: readonly Suggestion[]
+  readonly suggestions: readonly Suggestion[]
 
   constructor(message: string, suggestions: readonly Suggestion[]) {
     super(message)
-    this.advice = suggestions
+    this.suggestions = suggestions
   }
 }

@@ -21,7 +21,7 @@ interface GatePoll {
   readonly countdown: PollCountdown
   /** The monotonic time (ms) since which the gate has been healthy; undefined if its last answer was not healthy. */
   wellSince?: number | undefined
-  lastSaw?: string | undefined
+  lastObserved?: string | undefined
   hasPassed?: boolean
   isOverridden?: true
 }
@@ -39,8 +39,8 @@ export async function waitForGates(driver: RunDriver, gates: readonly Gate[]): P
   for (;;) {
     const round = gatePolls.filter(({ isOverridden }) => !isOverridden)
     for (const [index, poll] of round.entries()) {
-      const stop = await pollOnce(driver, poll)
-      if (stop) return stop
+      const stopReason = await pollOnce(driver, poll)
+      if (stopReason) return stopReason
       if (poll.isOverridden || poll.wellSince !== undefined) continue
       // Later gates are not polled while this one fails, so their healthy time starts over.
       for (const laterPoll of round.slice(index)) Object.assign(laterPoll, { wellSince: undefined, hasPassed: false })
@@ -58,28 +58,28 @@ const msUntilSteady = ({ gate, wellSince }: GatePoll, nowMs: number): number =>
 
 async function pollOnce(driver: RunDriver, poll: GatePoll): Promise<RunStopReason | undefined> {
   const { gate, countdown } = poll
-  const part = gate.id
-  const verdict = driver.halted(part) ? undefined : await runCheck(driver, gate, countdown)
-  if (!verdict) return driver.halted(part)
+  const gateId = gate.id
+  const verdict = driver.halted(gateId) ? undefined : await runCheck(driver, gate, countdown)
+  if (!verdict) return driver.halted(gateId)
   if (verdict.well && poll.hasPassed) return undefined
-  driver.emit({ event: 'gate-asked', part, verdict, secondsLeft: countdown.secondsLeft() })
+  driver.emit({ event: 'gate-asked', part: gateId, verdict, secondsLeft: countdown.secondsLeft() })
 
   const nowMs = driver.ports.clock.monotonic()
-  const { override } = getPartOrThrow(driver.state.gates, part)
+  const { override } = getPartOrThrow(driver.state.gates, gateId)
   if (override && (verdict.affected ?? []).every(id => override.covers?.includes(id) ?? true)) poll.isOverridden = true
   poll.wellSince = verdict.well ? (poll.wellSince ?? nowMs) : undefined
   poll.hasPassed = poll.isOverridden ?? msUntilSteady(poll, nowMs) <= 0
-  if (poll.hasPassed) await driver.record({ event: 'gate-passed', part, verdict })
+  if (poll.hasPassed) await driver.record({ event: 'gate-passed', part: gateId, verdict })
   if (poll.hasPassed || verdict.well) {
-    poll.lastSaw = undefined
+    poll.lastObserved = undefined
     return undefined
   }
-  if (verdict.saw !== poll.lastSaw) await driver.record({ event: 'gate-unwell', part, verdict })
-  poll.lastSaw = verdict.saw
+  if (verdict.saw !== poll.lastObserved) await driver.record({ event: 'gate-unwell', part: gateId, verdict })
+  poll.lastObserved = verdict.saw
   const isTimeUp = countdown.isOver()
   // If a node has just been dropped, poll again: the answer may be different without it.
   const hasDroppedNode = await dropGoneNodesThrottled(driver, isTimeUp)
-  return isTimeUp && !hasDroppedNode ? (driver.halted(part) ?? toGateStop(gate, verdict)) : undefined
+  return isTimeUp && !hasDroppedNode ? (driver.halted(gateId) ?? toGateStop(gate, verdict)) : undefined
 }
 
 async function runCheck<C extends CheckData>(
@@ -91,21 +91,21 @@ async function runCheck<C extends CheckData>(
   const checker: GateChecker<C, unknown> = ports.checkers[checkType]
   try {
     const runInfo = { ...state, listOverridden: () => listOverriddenChecks(state) }
-    const answer = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), runInfo))
-    if (answer === undefined) return undefined
-    const { saw, remedy } = answer.value
-    return { ...answer.value, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
+    const result = await countdown.ask(signal => checker(check, ports.ctx, signal, wasStepStarted(state, id), runInfo))
+    if (result === undefined) return undefined
+    const { saw, remedy } = result.value
+    return { ...result.value, saw: truncateMessage(saw), ...(remedy && { remedy: fillInGateId(remedy, id) }) }
   } catch (error) {
-    const remedy = findErrorSuggestion(error)
-    const saw = `${noAnswerPrefix}${errorMessage(error)}`
-    return { well: false, saw, wanted: 'an answer', ...(remedy && { remedy }) }
+    const suggestion = findErrorSuggestion(error)
+    const observedText = `${noAnswerPrefix}${errorMessage(error)}`
+    return { well: false, saw: observedText, wanted: 'an answer', ...(suggestion && { remedy: suggestion }) }
   }
 }
 
 const listOverriddenChecks = ({ plan, gates }: RunState): readonly OverriddenCheck[] =>
   [...gates].flatMap(([gateId, { is, verdict }]) => {
     const check = is === 'passed' && verdict?.well === false ? findGate(plan, gateId)?.check : undefined
-    return check ? { check, affected: verdict?.affected } : []
+    return check ? { check, affectedIds: verdict?.affected } : []
   })
 
 /** Returns true if the step that follows this gate has been started before. */

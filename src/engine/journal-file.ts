@@ -71,14 +71,14 @@ export async function salvageJournal(
   } catch (error) {
     if (!(error instanceof DamagedJournalError)) throw error
     const path = getJournalPath(runFolder)
-    const kept = `${path}.damaged-${clock.now().toISOString().replaceAll(':', '')}`
-    await copyFile(path, kept, constants.COPYFILE_EXCL)
-    const intactText = error.readable.map(encodeJournalRecord).join('')
+    const damagedCopyPath = `${path}.damaged-${clock.now().toISOString().replaceAll(':', '')}`
+    await copyFile(path, damagedCopyPath, constants.COPYFILE_EXCL)
+    const intactText = error.intactRecords.map(encodeJournalRecord).join('')
     await writeFile(`${path}.new`, intactText, { mode: 0o600, flush: true })
-    await syncFile(kept)
+    await syncFile(damagedCopyPath)
     await rename(`${path}.new`, path)
     await syncFile(runFolder)
-    return { journal: await openJournal(runFolder, clock), kept }
+    return { journal: await openJournal(runFolder, clock), kept: damagedCopyPath }
   }
 }
 

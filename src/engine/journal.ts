@@ -16,7 +16,7 @@ export interface JournalRecord {
 
 /** A journal has a damaged line. `readable` holds the records before the damage. */
 export class DamagedJournalError extends DcosctlError {
-  readonly readable: readonly JournalRecord[]
+  readonly intactRecords: readonly JournalRecord[]
 
   constructor(journalPath: string, lineNumber: number, reason: string, intactRecords: readonly JournalRecord[]) {
     super('PAUSED_DOUBT', {
@@ -27,7 +27,7 @@ export class DamagedJournalError extends DcosctlError {
         'then start a new run: it skips what is already done',
       ],
     })
-    this.readable = intactRecords
+    this.intactRecords = intactRecords
   }
 }
 
@@ -110,8 +110,8 @@ function decodeRecord(line: string, priorRecords: readonly JournalRecord[], jour
 
 function tryParseObject(line: string): object | undefined {
   try {
-    const value: unknown = JSON.parse(line)
-    return typeof value === 'object' && value !== null ? value : undefined
+    const parsed: unknown = JSON.parse(line)
+    return typeof parsed === 'object' && parsed !== null ? parsed : undefined
   } catch {
     return undefined
   }

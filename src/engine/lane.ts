@@ -20,7 +20,7 @@ export async function runLane(
   { node, parts }: Lane,
   reason: string | undefined,
   activeLanes: ActiveLanes,
-  canary: boolean,
+  isCanary: boolean,
 ): Promise<void> {
   const rollingId = rollingPart.id
   const lostTurnStop: RunStopReason = { part: rollingId, why: 'gate', reason: `it is no longer the turn of ${node}` }
@@ -33,8 +33,8 @@ export async function runLane(
     !guardedIds.includes(partId) || ((await isStillNodesTurn(driver, rollingPart, node, activeLanes)) && !isTooLate())
       ? undefined
       : (driver.halted(partId) ?? lostTurnStop)
-  const leaves = (part: PartId): RunStopReason | undefined =>
-    isNodeDropped(driver, node) ? { part, why: 'step', reason: `${node} has left the run` } : undefined
+  const leaves = (partId: PartId): RunStopReason | undefined =>
+    isNodeDropped(driver, node) ? { part: partId, why: 'step', reason: `${node} has left the run` } : undefined
   try {
     if (reason !== undefined) await driver.record({ event: 'lane-started', rolling: rollingId, node, because: reason })
     const stop = await runPartsInOrder({ ...driver, admit, halted: part => driver.halted(part) ?? leaves(part) }, parts)
@@ -44,10 +44,10 @@ export async function runLane(
     else if (stop === lostTurnStop) activeLanes.toRetry.unshift({ node })
     else if (haltsWholeRun(stop)) activeLanes.haltReason ??= stop
     else {
-      activeLanes.failedLanes.push({ node, stop, canary })
+      activeLanes.failedLanes.push({ node, stop, canary: isCanary })
       await driver.record({ event: 'lane-stopped', rolling: rollingId, node, stop })
     }
   } catch (error) {
-    activeLanes.failure ??= { error }
+    activeLanes.laneError ??= { error }
   }
 }

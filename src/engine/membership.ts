@@ -8,7 +8,7 @@ import type { PlannedNodeMissingFromCluster } from './ports.ts'
 const minIntervalMs = 15_000
 
 interface MembershipCheck {
-  readonly atMs: number
+  readonly checkedAtMs: number
   /** The check in progress, shared by all lanes that ask in the meantime. */
   pendingCheck?: Promise<readonly PlannedNodeMissingFromCluster[]> | undefined
 }
@@ -22,7 +22,7 @@ const lastChecks = new WeakMap<RunDriver['state'], MembershipCheck>()
 export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly PlannedNodeMissingFromCluster[]> {
   const pendingCheck = lastChecks.get(driver.state)?.pendingCheck
   if (pendingCheck) return pendingCheck
-  const membershipCheck: MembershipCheck = { atMs: driver.ports.clock.monotonic() }
+  const membershipCheck: MembershipCheck = { checkedAtMs: driver.ports.clock.monotonic() }
   lastChecks.set(driver.state, membershipCheck)
   membershipCheck.pendingCheck = findAndDrop(driver).finally(() => {
     membershipCheck.pendingCheck = undefined
@@ -35,10 +35,10 @@ export function dropGoneNodesFromRun(driver: RunDriver): Promise<readonly Planne
  */
 export async function dropGoneNodesThrottled(driver: RunDriver, isLastChance: boolean): Promise<boolean> {
   const nowMs = driver.ports.clock.monotonic()
-  const lastCheck = lastChecks.get(driver.state) ?? { atMs: nowMs }
+  const lastCheck = lastChecks.get(driver.state) ?? { checkedAtMs: nowMs }
   lastChecks.set(driver.state, lastCheck)
   const oldDroppedCount = driver.state.dropped.size
-  if (isLastChance || nowMs - lastCheck.atMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
+  if (isLastChance || nowMs - lastCheck.checkedAtMs >= minIntervalMs) await dropGoneNodesFromRun(driver)
   return driver.state.dropped.size > oldDroppedCount
 }
 

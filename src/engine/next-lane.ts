@@ -27,9 +27,9 @@ export async function chooseNextLane(
   for (;;) {
     const laneOverview = lanesOf(activeLanes, waitingNodes)
     const { underWay } = laneOverview
-    const choice = await countdown.ask(() => choose(driver, part, laneOverview)).catch(toWaitChoice)
-    if (!choice || driver.stopSignal.aborted) return { thinkAgain: true }
-    const { value } = choice
+    const pollResult = await countdown.ask(() => choose(driver, part, laneOverview)).catch(toWaitChoice)
+    if (!pollResult || driver.stopSignal.aborted) return { thinkAgain: true }
+    const { value } = pollResult
     if ('start' in value) return value
 
     if (await dropGoneNodesThrottled(driver, underWay.length === 0 && countdown.isOver())) return { thinkAgain: true }
@@ -74,18 +74,18 @@ const lanesOf = ({ underWay, failedLanes, toRetry }: ActiveLanes, candidates: re
   failedNodes: [...failedLanes, ...toRetry].map(({ node }) => node),
 })
 
-async function choose({ ports, state }: RunDriver, part: RollingPart, lanes: LaneOverview): Promise<NextLaneChoice> {
+async function choose({ ports, state }: RunDriver, part: RollingPart, overview: LaneOverview): Promise<NextLaneChoice> {
   const choice = await ports.choose(
     part,
     {
-      ...lanes,
+      ...overview,
       listBegun: () => listBegunLanes(state, part),
-      dropped: state.dropped,
+      droppedNodes: state.dropped,
       hasVerified: checkType => hasVerified(state, checkType),
     },
     ports.ctx,
   )
-  if ('start' in choice && !lanes.candidates.includes(choice.start))
+  if ('start' in choice && !overview.candidates.includes(choice.start))
     return { wait: `${choice.start} was chosen, but is not waiting` }
   return choice
 }

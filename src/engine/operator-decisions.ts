@@ -7,12 +7,12 @@ import { findGate } from './plan-parts.ts'
 import type { RunState } from './state.ts'
 
 /** Returns the event for `run resume --override GATE`, which lets the gate pass once. Throws `RunRefusedError`. */
-export function createOverrideGateEvent(state: RunState, gate: PartId, userName: string, reason: string): RunEvent {
+export function createOverrideGateEvent(state: RunState, gateId: PartId, userName: string, reason: string): RunEvent {
   assertUnfinished(state)
-  const asked = findGate(state.plan, gate)
-  if (!asked) throw new RunRefusedError(`Run ${state.run} has no gate ${gate}.`, suggestOverrides(state))
-  if (asked.noOverride !== undefined) throw new RunRefusedError(`${gate} can't be overridden: ${asked.noOverride}.`)
-  return { event: 'overridden', part: gate, by: userName, reason: requireReason(reason) }
+  const asked = findGate(state.plan, gateId)
+  if (!asked) throw new RunRefusedError(`Run ${state.run} has no gate ${gateId}.`, suggestOverrides(state))
+  if (asked.noOverride !== undefined) throw new RunRefusedError(`${gateId} can't be overridden: ${asked.noOverride}.`)
+  return { event: 'overridden', part: gateId, by: userName, reason: requireReason(reason) }
 }
 
 export type StepResolution = Extract<RunEvent, { event: 'resolved' }>['as']

@@ -34,21 +34,21 @@ export function visitPlan(plan: Plan, visitor: PlanVisitor): void {
   for (const stage of plan.stages) visitParts(stage.parts, visitor)
 }
 
-export function findGate(plan: Plan, id: PartId): Gate | undefined {
+export function findGate(plan: Plan, gateId: PartId): Gate | undefined {
   let foundGate: Gate | undefined
   visitPlan(plan, {
     gate: gate => {
-      if (gate.id === id) foundGate = gate
+      if (gate.id === gateId) foundGate = gate
     },
   })
   return foundGate
 }
 
-export function findStep(plan: Plan, id: PartId): Step | undefined {
+export function findStep(plan: Plan, stepId: PartId): Step | undefined {
   let foundStep: Step | undefined
   visitPlan(plan, {
     step: step => {
-      if (step.id === id) foundStep = step
+      if (step.id === stepId) foundStep = step
     },
   })
   return foundStep

@@ -23,12 +23,12 @@ export interface StepContext {
    */
   readonly attempt: number
   /** True if an operator agreed that this attempt may repair what the last one left. */
-  readonly repairs?: boolean
+  readonly mayRepair?: boolean
   /**
    * Set only for the cleanup step of a `during` block: the steps inside it that were started. They must end before the
    * service starts, or a late stop or copy would disturb it.
    */
-  readonly mustEndFirst?: readonly { readonly part: PartId; readonly attempt: number }[]
+  readonly stepsToAwait?: readonly { readonly part: PartId; readonly attempt: number }[]
   readonly token: number
   /** Returns the finished actions of this run, in plan order. */
   finished?(): readonly ActionData[]
@@ -66,7 +66,7 @@ type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeNam
 export interface OverriddenCheck {
   readonly check: CheckData
   /** What its verdict named as affected when it passed. */
-  readonly affected: readonly string[] | undefined
+  readonly affectedIds: readonly string[] | undefined
 }
 
 type GateRunInfo = ExcusedNodes & {
@@ -100,7 +100,7 @@ export interface LaneOverview {
   readonly failedNodes?: readonly NodeName[]
   /** Unfinished lanes in which a step other than a hook has started, also those on hold. */
   listBegun?(): readonly NodeName[]
-  readonly dropped?: ExcusedNodes['dropped']
+  readonly droppedNodes?: ExcusedNodes['dropped']
   /** Returns true if the run has passed gates of this kind, and none of them by an override. */
   hasVerified?(checkType: string): boolean
 }
@@ -157,7 +157,7 @@ export interface InterruptSignals {
  * parameters.
  */
 export interface EnginePorts<A extends ActionData = ActionData, C extends CheckData = CheckData, W = unknown> {
-  readonly identity: Omit<RunProcessIdentity, 'token'>
+  readonly processIdentity: Omit<RunProcessIdentity, 'token'>
   readonly ctx: W
   readonly performers: ActionHandlerMap<A, W>
   readonly checkers: GateCheckerMap<C, W>
@@ -171,7 +171,7 @@ export interface EnginePorts<A extends ActionData = ActionData, C extends CheckD
   estimateLaneSeconds?(rollingId: PartId): number
   readonly journal: Journal
   readonly clock: Clock
-  readonly hold: LockHandle
+  readonly lock: LockHandle
   readonly interruption: InterruptSignals
   /** Called after a step has changed the cluster or tried to, so that later gates don't use cached answers. */
   stepEnded(): void

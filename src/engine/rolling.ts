@@ -18,7 +18,7 @@ import { findWindowStop, hasLaneBegun } from './window.ts'
 export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart): Promise<RunStopReason | undefined> {
   const rollingState = getPartOrThrow(driver.state.rollings, rollingPart.id)
   const lanesByNode = new Map(rollingPart.lanes.map(lane => [lane.node, lane]))
-  const { underWay, toRetry, waiting } = buildLaneQueues(rollingPart, rollingState, driver.state.held)
+  const { resumedNodes, toRetry, waitingNodes } = buildLaneQueues(rollingPart, rollingState, driver.state.held)
   const activeLanes: ActiveLanes = { underWay: new Set(), failedLanes: [], toRetry, laneEnded: Promise.withResolvers() }
   let noLaneStop: RunStopReason | undefined
 
@@ -32,19 +32,19 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
       activeLanes.laneEnded = Promise.withResolvers()
     })
   }
-  const countRemaining = (): number => underWay.length + toRetry.length + waiting.length
+  const countRemaining = (): number => resumedNodes.length + toRetry.length + waitingNodes.length
   let seenDropCount = driver.state.dropped.size
   const removeDroppedNodes = (): void => {
     if (seenDropCount === driver.state.dropped.size) return
     seenDropCount = driver.state.dropped.size
     const isInRun = (node: NodeName) => !driver.state.dropped.has(node)
-    for (const nodeQueue of [underWay, waiting]) keepOnly(nodeQueue, isInRun)
+    for (const nodeQueue of [resumedNodes, waitingNodes]) keepOnly(nodeQueue, isInRun)
     for (const laneQueue of [toRetry, activeLanes.failedLanes])
       keepOnly<{ readonly node: NodeName }>(laneQueue, ({ node }) => isInRun(node))
   }
   const mayStartLane = (): boolean =>
     !activeLanes.haltReason &&
-    !activeLanes.failure &&
+    !activeLanes.laneError &&
     !noLaneStop &&
     !driver.stopSignal.aborted &&
     !isOverBudget(rollingPart, activeLanes)
@@ -57,7 +57,7 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
       await activeLanes.laneEnded.promise
       continue
     }
-    const resumedNode = underWay.shift()
+    const resumedNode = resumedNodes.shift()
     if (resumedNode) {
       startLane(resumedNode)
       continue
@@ -79,17 +79,17 @@ export async function runRollingPart(driver: RunDriver, rollingPart: RollingPart
     }
     // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
     // it all failed lanes, since the others may be waiting for one whose node is down.
-    const candidateNodes = retryNodes.length > 0 ? retryNodes : waiting
+    const candidateNodes = retryNodes.length > 0 ? retryNodes : waitingNodes
     const laneChoice = await chooseNextLane(driver, rollingPart, candidateNodes, activeLanes)
     if ('start' in laneChoice && mayStartLane()) {
       const retriedLane = toRetry.find(({ node }) => node === laneChoice.start)
       if (retriedLane) toRetry.splice(toRetry.indexOf(retriedLane), 1)
-      else waiting.splice(waiting.indexOf(laneChoice.start), 1)
+      else waitingNodes.splice(waitingNodes.indexOf(laneChoice.start), 1)
       startLane(laneChoice.start, retriedLane ? retriedLane.reason : laneChoice.reason)
     } else if ('stop' in laneChoice) noLaneStop = laneChoice.stop
   }
 
-  if (activeLanes.failure) throw activeLanes.failure.error
+  if (activeLanes.laneError) throw activeLanes.laneError.error
   return (
     driver.halted(rollingPart.id) ??
     activeLanes.haltReason ??
@@ -109,18 +109,18 @@ function buildLaneQueues(
   rollingState: RollingState,
   heldNodes: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>,
 ) {
-  const underWay: NodeName[] = []
-  const toRetry: ActiveLanes['toRetry'] = []
+  const resumedNodes: NodeName[] = []
+  const retryLanes: ActiveLanes['toRetry'] = []
   const waitingNodes: NodeName[] = []
   for (const { node } of lanes) {
     const lane = getPartOrThrow(rollingState.lanes, node)
     if (lane.is === 'finished' || lane.is === 'dropped') continue
-    if (lane.is === 'under-way') underWay.push(node)
+    if (lane.is === 'under-way') resumedNodes.push(node)
     else if (heldNodes.has(node)) continue
-    else if (lane.is === 'stopped') toRetry.push({ node, reason: `second try; it had failed: ${lane.stop.reason}` })
+    else if (lane.is === 'stopped') retryLanes.push({ node, reason: `second try; it had failed: ${lane.stop.reason}` })
     else waitingNodes.push(node)
   }
-  return { underWay, toRetry, waiting: waitingNodes }
+  return { resumedNodes, toRetry: retryLanes, waitingNodes }
 }
 
 /**
@@ -134,14 +134,14 @@ function mustSoak(rollingPart: RollingPart, state: RollingState): boolean {
   return rollingPart.canaries > 0 && rollingPart.soak > 0 && !state.hasSoaked && !isCanaryPhase(rollingPart, state)
 }
 
-async function soak(driver: RunDriver, { id: part, soak }: RollingPart): Promise<void> {
+async function soak(driver: RunDriver, { id: rollingId, soak }: RollingPart): Promise<void> {
   driver.emit({
     event: 'waiting',
-    part,
+    part: rollingId,
     text: `the canaries are healthy; watching them for ${formatTimeLimit(soak)} before the others follow`,
   })
   await sleepUnlessAborted(driver.ports.clock, soak * 1000, driver.stopSignal)
-  if (!driver.stopSignal.aborted) await driver.record({ event: 'soaked', rolling: part })
+  if (!driver.stopSignal.aborted) await driver.record({ event: 'soaked', rolling: rollingId })
 }
 
 /** Returns true if more lanes have failed than the failure budget allows, or if a canary or a hook has failed. */

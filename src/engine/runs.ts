@@ -34,7 +34,7 @@ export function createRunName(now: Date, randomSuffix: string): string {
 export type ListedRun = { readonly run: string; readonly folder: string } & (
   | { readonly state: RunState; readonly startedAt: string; readonly lastAt: string }
   | { readonly neverBegan: true }
-  | { readonly unreadable: unknown; readonly reason: string }
+  | { readonly readError: unknown; readonly reason: string }
 )
 
 /** Returns all runs in the folder, oldest first. */
@@ -51,23 +51,23 @@ export async function findLatestUnfinishedRun(runsFolder: string): Promise<Liste
   return (await listRuns(runsFolder)).findLast(isUnfinished)
 }
 
-export async function readRun(runsFolder: string, run: string): Promise<ListedRun> {
-  const folder = getRunFolder(runsFolder, run)
+export async function readRun(runsFolder: string, runId: string): Promise<ListedRun> {
+  const folder = getRunFolder(runsFolder, runId)
   try {
     const journalRecords = await readJournal(folder)
     const state = replayRunEvents(journalRecords.map(({ event }) => event))
     const [firstRecord] = journalRecords
-    if (!state || !firstRecord) return { run, folder, neverBegan: true }
-    return { run, folder, state, startedAt: firstRecord.at, lastAt: journalRecords.at(-1)?.at ?? firstRecord.at }
+    if (!state || !firstRecord) return { run: runId, folder, neverBegan: true }
+    return { run: runId, folder, state, startedAt: firstRecord.at, lastAt: journalRecords.at(-1)?.at ?? firstRecord.at }
   } catch (error) {
-    if (hasErrorCode(error, 'ENOENT')) return { run, folder, neverBegan: true }
-    return { run, folder, unreadable: error, reason: errorMessage(error) }
+    if (hasErrorCode(error, 'ENOENT')) return { run: runId, folder, neverBegan: true }
+    return { run: runId, folder, readError: error, reason: errorMessage(error) }
   }
 }
 
 function isUnfinished(listedRun: ListedRun): boolean {
   if ('neverBegan' in listedRun) return false
-  if ('unreadable' in listedRun) return true
+  if ('readError' in listedRun) return true
   const { status, plan } = listedRun.state
   return plan.onFailure === 'pause' && (status.is === 'running' || status.is === 'paused')
 }

@@ -84,27 +84,27 @@ async function runAndRecordClose(
   duringBlock: DuringBlock,
   closeTiming: 'in its turn' | 'before its turn',
 ): Promise<RunStopReason | undefined> {
-  const { id: part, title } = duringBlock.close
-  if (getPartOrThrow(driver.state.steps, part).is !== 'started')
-    await driver.tryToRecord({ event: 'step-started', part })
+  const { id: closeStepId, title } = duringBlock.close
+  if (getPartOrThrow(driver.state.steps, closeStepId).is !== 'started')
+    await driver.tryToRecord({ event: 'step-started', part: closeStepId })
   let evidence: string
   try {
     evidence = await performClose(driver, duringBlock)
   } catch (error) {
     const reason = `${title} failed, so it may still be stopped: ${errorMessage(error)}`
-    if (!(await driver.tryToRecord({ event: 'step-failed', part, error: errorMessage(error) })))
-      driver.emit({ event: 'said', part, text: reason, isWarning: true })
-    return { part, why: 'step', reason }
+    if (!(await driver.tryToRecord({ event: 'step-failed', part: closeStepId, error: errorMessage(error) })))
+      driver.emit({ event: 'said', part: closeStepId, text: reason, isWarning: true })
+    return { part: closeStepId, why: 'step', reason }
   }
   const isRecorded = await driver.tryToRecord(
     closeTiming === 'in its turn'
-      ? { event: 'step-finished', part, found: 'absent', evidence }
+      ? { event: 'step-finished', part: closeStepId, found: 'absent', evidence }
       : { event: 'brought-back', part: duringBlock.id, evidence },
   )
   if (!isRecorded)
     driver.emit({
       event: 'said',
-      part,
+      part: closeStepId,
       text: `${title}: ${evidence}; the journal could not be written`,
       isWarning: true,
     })
@@ -123,7 +123,7 @@ async function performClose(driver: RunDriver, { open, parts, close }: DuringBlo
   const { signal } = new AbortController() // This signal is never aborted, because the cleanup step must always complete.
   const stepContext: StepContext = {
     ...createStepContext(driver, close.id, signal),
-    mustEndFirst: startedSteps,
+    stepsToAwait: startedSteps,
   }
   if (startedSteps.every(({ part }) => getPartOrThrow(driver.state.steps, part).is === 'finished')) {
     const probeResult = await probeWhetherStepIsDone(driver, close, signal)

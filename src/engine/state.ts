@@ -133,16 +133,16 @@ export function createInitialRunState({ run, plan, by }: Started): RunState {
 export function createRunStateTracker(initialState: RunState): RunStateTracker {
   const { run, plan } = initialState
   const steps = new Map(initialState.steps)
-  const names = new Map(initialState.names)
+  const nameByStep = new Map(initialState.names)
   const gates = new Map(initialState.gates)
-  const blocks = new Map(initialState.blocks)
+  const duringStates = new Map(initialState.blocks)
   const rollings = new Map<PartId, MutableRolling>()
   for (const [rollingId, rollingState] of initialState.rollings)
     rollings.set(rollingId, { ...rollingState, lanes: new Map(rollingState.lanes), choices: [...rollingState.choices] })
-  const held = new Map(initialState.held)
-  const dropped = new Map(initialState.dropped)
-  const inMaintenance = new Set(initialState.inMaintenance)
-  const drivers = [...initialState.drivers]
+  const holdByNode = new Map(initialState.held)
+  const droppedIdByNode = new Map(initialState.dropped)
+  const maintenanceNodes = new Set(initialState.inMaintenance)
+  const runProcesses = [...initialState.drivers]
   let runStatus = initialState.status
 
   const duringByPartId = new Map<PartId, DuringBlock>()
@@ -168,19 +168,19 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
     const { attempt, repairs } = getPartOrThrow(steps, stepId)
     steps.set(stepId, { is: 'started', attempt, ...(repairs && { repairs }) })
     const duringBlock = duringByPartId.get(stepId)
-    if (duringBlock?.open.id === stepId) blocks.set(duringBlock.id, 'open')
+    if (duringBlock?.open.id === stepId) duringStates.set(duringBlock.id, 'open')
   }
 
-  function stepEnded(stepId: PartId, found: StepAbsentOrInPlace, evidence: string): void {
-    steps.set(stepId, { is: 'finished', found, evidence, attempt: getAttempt(stepId) })
+  function stepEnded(stepId: PartId, presence: StepAbsentOrInPlace, evidence: string): void {
+    steps.set(stepId, { is: 'finished', found: presence, evidence, attempt: getAttempt(stepId) })
     const duringBlock = duringByPartId.get(stepId)
-    if (duringBlock) blocks.set(duringBlock.id, duringBlock.close.id === stepId ? 'finished' : 'open')
+    if (duringBlock) duringStates.set(duringBlock.id, duringBlock.close.id === stepId ? 'finished' : 'open')
   }
 
   function broughtBack(blockId: PartId): void {
     const block = getPartOrThrow(duringByPartId, blockId)
     for (const { id } of [block.open, block.close]) steps.set(id, { is: 'not-started', attempt: getAttempt(id) + 1 })
-    blocks.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
+    duringStates.set(block.id, nothingLeft(block.parts) ? 'finished' : 'shut')
   }
 
   function nothingLeft(blockParts: DuringBlock['parts']): boolean {
@@ -197,14 +197,14 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
   }
 
   function drop(node: NodeName, nodeId: string): void {
-    dropped.set(node, nodeId)
-    held.delete(node)
+    droppedIdByNode.set(node, nodeId)
+    holdByNode.delete(node)
     for (const rollingState of rollings.values()) {
       const laneState = rollingState.lanes.get(node)
       if (!laneState || laneState.is === 'finished' || laneState.is === 'dropped') continue
       rollingState.lanes.set(node, {
         is: 'dropped',
-        because: inMaintenance.has(node) ? 'it is in maintenance' : 'it is gone for good',
+        because: maintenanceNodes.has(node) ? 'it is in maintenance' : 'it is gone for good',
       })
       rollingState.dropped++
     }
@@ -212,20 +212,20 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
 
   function hear(event: RunEvent): void {
     // Ignore late events of a lane whose node was dropped while it was writing them.
-    if ('rolling' in event && 'node' in event && dropped.has(event.node)) return
+    if ('rolling' in event && 'node' in event && droppedIdByNode.has(event.node)) return
     switch (event.event) {
       case 'run-started':
         if (event.run !== run) throw new OperationError(`the journal of run ${run} starts another one, ${event.run}`)
         break
       case 'run-resumed':
-        drivers.push(event.by)
+        runProcesses.push(event.by)
         runStatus = { is: 'running' }
         break
       case 'step-started':
         stepBegan(event.part)
         break
       case 'step-named':
-        names.set(event.part, event.name)
+        nameByStep.set(event.part, event.name)
         break
       case 'step-finished':
         stepEnded(event.part, event.found, event.evidence)
@@ -265,14 +265,14 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
         getPartOrThrow(rollings, event.rolling).hasSoaked = true
         break
       case 'node-dropped':
-        if (event.inMaintenance) inMaintenance.add(event.node)
+        if (event.inMaintenance) maintenanceNodes.add(event.node)
         drop(event.node, event.id)
         break
       case 'held':
-        held.set(event.node, { by: event.by, reason: event.reason })
+        holdByNode.set(event.node, { by: event.by, reason: event.reason })
         break
       case 'released':
-        held.delete(event.node)
+        holdByNode.delete(event.node)
         break
       case 'overridden': {
         const gate = getPartOrThrow(gates, event.part)
@@ -315,15 +315,15 @@ export function createRunStateTracker(initialState: RunState): RunStateTracker {
       get status() {
         return runStatus
       },
-      drivers,
+      drivers: runProcesses,
       steps,
-      names,
+      names: nameByStep,
       gates,
-      blocks,
+      blocks: duringStates,
       rollings,
-      held,
-      dropped,
-      inMaintenance,
+      held: holdByNode,
+      dropped: droppedIdByNode,
+      inMaintenance: maintenanceNodes,
     },
     applyEvent: hear,
   }
@@ -348,8 +348,8 @@ function reasonOf(rollingState: MutableRolling, node: NodeName): string {
   return laneState.is === 'waiting' ? '' : laneState.because
 }
 
-export function getPartOrThrow<T>(partsById: ReadonlyMap<PartId, T>, id: PartId): T {
-  const part = partsById.get(id)
-  if (part === undefined) throw new OperationError(`${id} is not in the plan of this run`)
+export function getPartOrThrow<T>(partsById: ReadonlyMap<PartId, T>, partId: PartId): T {
+  const part = partsById.get(partId)
+  if (part === undefined) throw new OperationError(`${partId} is not in the plan of this run`)
   return part
 }

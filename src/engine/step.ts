@@ -27,8 +27,8 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
   if (!probeResult) return driver.halted(part)
   if ('error' in probeResult) {
     const reason = `${step.title}: can't tell whether it was done already: ${errorMessage(probeResult.error)}`
-    const remedy = findErrorSuggestion(probeResult.error)
-    return { part, why: 'step', reason, ...(remedy && { remedy }) }
+    const suggestion = findErrorSuggestion(probeResult.error)
+    return { part, why: 'step', reason, ...(suggestion && { remedy: suggestion }) }
   }
 
   if (probeResult.result === 'absent' && driver.underWay.delete(part)) {
@@ -51,7 +51,7 @@ export async function runStep(driver: RunDriver, step: Step): Promise<RunStopRea
 
   if (started.length > 0) await driver.record(...started)
   try {
-    await awaitUnlessAborted(driver.ports.hold.assertHeld(), driver.stopSignal)
+    await awaitUnlessAborted(driver.ports.lock.assertHeld(), driver.stopSignal)
   } catch (error) {
     if (error instanceof LockLostError) return { part, why: 'claim-lost', reason: errorMessage(error) }
     return { part, why: 'claim-lost', reason: `can't confirm the lock on the cluster: ${errorMessage(error)}` }
@@ -76,26 +76,26 @@ export async function probeWhetherStepIsDone(
 
 async function performAndRecord(
   driver: RunDriver,
-  { id: part, title, action }: Step,
+  { id: stepId, title, action }: Step,
 ): Promise<RunStopReason | undefined> {
-  driver.activeSteps.add(part)
+  driver.activeSteps.add(stepId)
   try {
-    const stepContext = createStepContext(driver, part, driver.detachSignal)
+    const stepContext = createStepContext(driver, stepId, driver.detachSignal)
     const evidence = await awaitUntilDetached(driver, performAction(driver, action, stepContext))
-    if (!evidence) return driver.halted(part)
-    await driver.record({ event: 'step-finished', part, found: 'absent', evidence: evidence.value })
+    if (!evidence) return driver.halted(stepId)
+    await driver.record({ event: 'step-finished', part: stepId, found: 'absent', evidence: evidence.value })
     return undefined
   } catch (error) {
-    const haltReason = driver.halted(part)
+    const haltReason = driver.halted(stepId)
     if (haltReason && driver.detachSignal.aborted) return haltReason // a resume will probe the step again
     if (error instanceof StepStillRunningError)
-      return { part, why: 'step', reason: error.message, stillRuns: error.advice }
-    if (error instanceof StepInDoubtError) return toInDoubtStop(part, error.message, error)
-    await driver.record({ event: 'step-failed', part, error: errorMessage(error) })
+      return { part: stepId, why: 'step', reason: error.message, stillRuns: error.suggestions }
+    if (error instanceof StepInDoubtError) return toInDoubtStop(stepId, error.message, error)
+    await driver.record({ event: 'step-failed', part: stepId, error: errorMessage(error) })
     const remedy = findErrorSuggestion(error)
-    return { part, why: 'step', reason: `${title} failed: ${errorMessage(error)}`, ...(remedy && { remedy }) }
+    return { part: stepId, why: 'step', reason: `${title} failed: ${errorMessage(error)}`, ...(remedy && { remedy }) }
   } finally {
-    driver.activeSteps.delete(part)
+    driver.activeSteps.delete(stepId)
   }
 }
 
@@ -132,18 +132,18 @@ function getHandler<A extends ActionData>(
 }
 
 function toInDoubtStop(
-  part: PartId,
+  stepId: PartId,
   reason: string,
   { canRepair, stillRuns }: Partial<Pick<StepInDoubtError, 'canRepair' | 'stillRuns'>>,
 ): RunStopReason {
   // Don't suggest `run resolve`: it can't help while that step is still running.
-  if (stillRuns) return { part, why: 'in-doubt', reason, stillRuns }
+  if (stillRuns) return { part: stepId, why: 'in-doubt', reason, stillRuns }
   const choicesText = canRepair ? 'repair' : 'done|not-done'
   return {
-    part,
+    part: stepId,
     why: 'in-doubt',
     reason,
-    remedy: `dcosctl run resolve ${part} --as ${choicesText} --reason …`,
+    remedy: `dcosctl run resolve ${stepId} --as ${choicesText} --reason …`,
     ...(canRepair && { canRepair }),
   }
 }

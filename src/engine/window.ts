@@ -9,11 +9,11 @@ export const hasLaneBegun = ({ steps }: RunState, { parts }: Lane): boolean =>
   parts.some(({ kind, id }) => kind === 'step' && steps.get(id)?.is !== 'not-started')
 
 /** A lane that has begun is never held up by this, since its node may be out of service. */
-export function findWindowStop({ ports }: RunDriver, { id: part, order }: RollingPart): RunStopReason | undefined {
-  const { until } = ports.identity
+export function findWindowStop({ ports }: RunDriver, { id: rollingId, order }: RollingPart): RunStopReason | undefined {
+  const { until } = ports.processIdentity
   if (until === undefined || order === 'any') return undefined
-  const laneSeconds = ports.estimateLaneSeconds?.(part) ?? 0
+  const laneSeconds = ports.estimateLaneSeconds?.(rollingId) ?? 0
   if (ports.clock.now().getTime() + laneSeconds * 1000 <= Date.parse(until)) return undefined
   const reason = `the next node takes ${formatApproximateDuration(laneSeconds)}, and would not be done by ${until.slice(0, 16).replace('T', ' ')} UTC`
-  return { part, why: 'window', reason }
+  return { part: rollingId, why: 'window', reason }
 }

@@ -13,7 +13,7 @@ export interface CronExpression {
 }
 
 export interface CronField {
-  readonly every: boolean
+  readonly isAny: boolean
   readonly values: readonly number[]
 }
 
@@ -22,8 +22,8 @@ export class InvalidCronExpressionError extends Error {
 }
 
 interface Kind {
-  readonly name: string
-  readonly from: number
+  readonly label: string
+  readonly min: number
   readonly to: number
   readonly names: readonly string[]
 }
@@ -31,11 +31,11 @@ interface Kind {
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
 const weekdays = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat']
 const kinds = {
-  minutes: { name: 'minute', from: 0, to: 59, names: [] },
-  hours: { name: 'hour', from: 0, to: 23, names: [] },
-  days: { name: 'day of the month', from: 1, to: 31, names: [] },
-  months: { name: 'month', from: 1, to: 12, names: months },
-  weekdays: { name: 'day of the week', from: 0, to: 7, names: weekdays },
+  minutes: { label: 'minute', min: 0, to: 59, names: [] },
+  hours: { label: 'hour', min: 0, to: 23, names: [] },
+  days: { label: 'day of the month', min: 1, to: 31, names: [] },
+  months: { label: 'month', min: 1, to: 12, names: months },
+  weekdays: { label: 'day of the week', min: 0, to: 7, names: weekdays },
 } as const satisfies Record<string, Kind>
 
 /**
@@ -58,18 +58,18 @@ export function parseCron(rawText: string): CronExpression {
   const read = field(weekdayText, kinds.weekdays)
   // Reject a step in one day field if the other is restricted: Vixie cron takes a field that begins with * for
   // unrestricted; cronie and systemd do not.
-  if ((startsWide(dayText) && !days.every && !read.every) || (startsWide(weekdayText) && !read.every && !days.every))
+  if ((startsWide(dayText) && !days.isAny && !read.isAny) || (startsWide(weekdayText) && !read.isAny && !days.isAny))
     throw new InvalidCronExpressionError(
       `'${dayText}' with '${weekdayText}': cron daemons do not agree on a step beside another day; list the days instead`,
     )
-  const values = [...new Set(read.values.map(dayNumber => dayNumber % 7))].toSorted((a, b) => a - b)
+  const weekdayNumbers = [...new Set(read.values.map(dayNumber => dayNumber % 7))].toSorted((a, b) => a - b)
   const expression = {
     text,
     minutes: field(minuteText, kinds.minutes),
     hours: field(hourText, kinds.hours),
     days,
     months: field(monthText, kinds.months),
-    weekdays: { every: read.every, values },
+    weekdays: { isAny: read.isAny, values: weekdayNumbers },
   }
   if (getNextCronRuns(expression, 1, new Date()).length === 0)
     throw new InvalidCronExpressionError(`'${text}' never comes: no such day is in those months`)
@@ -91,30 +91,30 @@ const startsWide = (fieldText: string): boolean => fieldText.startsWith('*/')
 
 function field(text: string, fieldSpec: Kind): CronField {
   const values = text.split(',').flatMap(listItem => valuesOf(listItem, text, fieldSpec))
-  const rangeSize = fieldSpec.names === weekdays ? 7 : fieldSpec.to - fieldSpec.from + 1
+  const rangeSize = fieldSpec.names === weekdays ? 7 : fieldSpec.to - fieldSpec.min + 1
   const uniqueValues = [...new Set(values)].toSorted((a, b) => a - b)
-  return { every: text === '*' || (text.startsWith('*') && uniqueValues.length >= rangeSize), values: uniqueValues }
+  return { isAny: text === '*' || (text.startsWith('*') && uniqueValues.length >= rangeSize), values: uniqueValues }
 }
 
 function valuesOf(listItem: string, fieldText: string, fieldSpec: Kind): readonly number[] {
-  const fieldError = (reason: string) => new InvalidCronExpressionError(`${fieldSpec.name} '${fieldText}': ${reason}`)
+  const fieldError = (reason: string) => new InvalidCronExpressionError(`${fieldSpec.label} '${fieldText}': ${reason}`)
   const nameIndex = fieldSpec.names.indexOf(listItem.toLowerCase())
   if (nameIndex >= 0) {
     // crontab(5): "Ranges or lists of names are not allowed."
     if (fieldText !== listItem) throw fieldError('not every cron takes names in lists: write numbers')
-    return [nameIndex + fieldSpec.from]
+    return [nameIndex + fieldSpec.min]
   }
   const [, star, startText, last, stepText] = /^(?:(\*)|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/.exec(listItem) ?? []
   if (star === undefined && startText === undefined)
-    throw fieldError(`may be *, numbers from ${fieldSpec.from} to ${fieldSpec.to}, ranges, steps and lists of them`)
+    throw fieldError(`may be *, numbers from ${fieldSpec.min} to ${fieldSpec.to}, ranges, steps and lists of them`)
   if (stepText !== undefined && star === undefined && last === undefined)
     throw fieldError(`a step needs a range: ${startText}-${fieldSpec.to}/${stepText}`)
-  const from = startText === undefined ? fieldSpec.from : Number(startText)
+  const start = startText === undefined ? fieldSpec.min : Number(startText)
   const to = startText === undefined ? fieldSpec.to - (fieldSpec.names === weekdays ? 1 : 0) : Number(last ?? startText)
   const stepSize = Number(stepText ?? 1)
-  if (from < fieldSpec.from || to > fieldSpec.to) throw fieldError(`goes from ${fieldSpec.from} to ${fieldSpec.to}`)
-  if (from > to) throw fieldError(`${listItem} runs backwards`)
+  if (start < fieldSpec.min || to > fieldSpec.to) throw fieldError(`goes from ${fieldSpec.min} to ${fieldSpec.to}`)
+  if (start > to) throw fieldError(`${listItem} runs backwards`)
   if (stepSize === 0) throw fieldError('a step of 0 never moves')
   if (stepSize > fieldSpec.to) throw fieldError(`a step of ${stepSize} leaves the field`)
-  return Array.from({ length: Math.floor((to - from) / stepSize) + 1 }, (_, index) => from + index * stepSize)
+  return Array.from({ length: Math.floor((to - start) / stepSize) + 1 }, (_, index) => start + index * stepSize)
 }

@@ -3,23 +3,23 @@ import { createHash } from 'node:crypto'
 
 export interface IamDumpSummary {
   /** A digest of each user's row, by `uid`. Service accounts are users too (dcos/bouncer app/models/user.py). */
-  readonly users: ReadonlyMap<string, string>
+  readonly rowHashByUid: ReadonlyMap<string, string>
   /** A digest of each table's rows, whatever their order. */
-  readonly tables: ReadonlyMap<string, bigint>
+  readonly hashByTable: ReadonlyMap<string, bigint>
   /** A digest of the key that signs login tokens (dcos/bouncer app/crypt.py), if there is one. */
-  readonly signingKey: string | undefined
+  readonly signingKeyHash: string | undefined
 }
 
 /** Reads the tables and rows of a dump. Never throws: statements that it does not know are skipped. */
 export function summarizeIamDump(sql: string): IamDumpSummary {
-  const users = new Map<string, string>()
-  const tables = new Map<string, bigint>()
-  let signingKey: string | undefined
+  const rowHashByUid = new Map<string, string>()
+  const hashByTable = new Map<string, bigint>()
+  let signingKeyHash: string | undefined
   let currentInsert: { readonly table: string; columns?: readonly string[] } | undefined
   for (const { prefix, values, startsStatement } of readParenthesizedLists(sql)) {
     if (startsStatement) {
       const [, statementType, table] = /^(CREATE TABLE|INSERT INTO) (?:[\w"]+\.){0,2}"?(\w+)"?$/.exec(prefix) ?? []
-      if (table && !tables.has(table)) tables.set(table, 0n)
+      if (table && !hashByTable.has(table)) hashByTable.set(table, 0n)
       currentInsert = table && statementType === 'INSERT INTO' ? { table } : undefined
     }
     if (!currentInsert) continue
@@ -30,11 +30,11 @@ export function summarizeIamDump(sql: string): IamDumpSummary {
     const { table, columns } = currentInsert
     const getCell = (column: string) => values[columns.indexOf(column)] ?? ''
     const rowDigest = sha256(JSON.stringify(values))
-    tables.set(table, (tables.get(table) ?? 0n) + BigInt(`0x${rowDigest}`))
-    if (table === 'users') users.set(unquote(getCell('uid')), rowDigest)
-    if (table === 'configs' && unquote(getCell('key')) === 'privkey') signingKey = sha256(getCell('value'))
+    hashByTable.set(table, (hashByTable.get(table) ?? 0n) + BigInt(`0x${rowDigest}`))
+    if (table === 'users') rowHashByUid.set(unquote(getCell('uid')), rowDigest)
+    if (table === 'configs' && unquote(getCell('key')) === 'privkey') signingKeyHash = sha256(getCell('value'))
   }
-  return { users, tables, signingKey }
+  return { rowHashByUid, hashByTable, signingKeyHash }
 }
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')

@@ -17,7 +17,7 @@ interface Positions {
   /** Where the value's name begins. 0 if it is not in an object. */
   readonly nameStarts: Uint32Array
   /** The number of the first value that follows this one and all in it. */
-  readonly nexts: Uint32Array
+  readonly siblings: Uint32Array
 }
 
 class NotJson extends Error {
@@ -30,12 +30,12 @@ class NotJson extends Error {
 
 /** Parses JSON much faster than the YAML parser, which takes minutes for a few megabytes. */
 export function parseJsonWithLocations(text: string): ParsedDocument {
-  if (text.trim() === '') return { mistakes: [{ line: 1, says: 'it is empty' }] }
+  if (text.trim() === '') return { problems: [{ line: 1, says: 'it is empty' }] }
   const scanner = new Scanner(text)
   try {
     return locate(text, JSON.parse(scanner.scanAll()), scanner.positions)
   } catch (error) {
-    if (error instanceof NotJson) return { mistakes: [{ line: lineCounter(text)(error.offset), says: error.message }] }
+    if (error instanceof NotJson) return { problems: [{ line: lineCounter(text)(error.offset), says: error.message }] }
     throw error
   }
 }
@@ -45,8 +45,8 @@ class Scanner {
   readonly positions: Positions
   readonly #text: string
   #offset = 0
-  #values = 0
-  #collections = 0
+  #valueCount = 0
+  #collectionCount = 0
   /** The text before `#keptUpTo`, without what JSON.parse would refuse. */
   readonly #keptPieces: string[] = []
   #keptUpTo = 0
@@ -55,7 +55,7 @@ class Scanner {
     this.#text = text
     // Pages that are never written take no memory.
     const newOffsets = () => new Uint32Array(Math.min(maxValues, text.length))
-    this.positions = { starts: newOffsets(), ends: newOffsets(), nameStarts: newOffsets(), nexts: newOffsets() }
+    this.positions = { starts: newOffsets(), ends: newOffsets(), nameStarts: newOffsets(), siblings: newOffsets() }
   }
 
   /** Returns the text as strict JSON. */
@@ -112,16 +112,16 @@ class Scanner {
 
   #scanValue(depth: number, nameStart: number): void {
     const firstChar = this.#next()
-    const valueIndex = this.#values++
+    const valueIndex = this.#valueCount++
     if (valueIndex === maxValues) this.#fail(`it has more than ${maxValues / 1e6} million values; split it`)
-    const { starts, ends, nameStarts, nexts } = this.positions
+    const { starts, ends, nameStarts, siblings } = this.positions
     starts[valueIndex] = this.#offset
     nameStarts[valueIndex] = nameStart
     if (firstChar === '"') this.#scanText()
     else if (firstChar === '{' || firstChar === '[') this.#scanCollection(firstChar === '{' ? '}' : ']', depth)
     else if (!this.#skip(literal)) this.#expected('a value')
     ends[valueIndex] = this.#offset
-    nexts[valueIndex] = this.#values
+    siblings[valueIndex] = this.#valueCount
   }
 
   /** Returns the text's value if it has escapes. Otherwise that is what stands between the quotes. */
@@ -140,17 +140,17 @@ class Scanner {
   }
 
   /** Scans an object or a list. A comma may stand before the closing bracket, as many editors allow. */
-  #scanCollection(end: '}' | ']', depth: number): void {
+  #scanCollection(closer: '}' | ']', depth: number): void {
     if (depth === maxNestingDepth) this.#fail(`there are more than ${maxNestingDepth} levels of brackets`)
-    if (++this.#collections > maxCollections)
+    if (++this.#collectionCount > maxCollections)
       this.#fail(`it has more than ${maxCollections / 1e6} million objects and lists; split it`)
-    const seenNames = end === '}' ? new Set<string>() : undefined
+    const seenNames = closer === '}' ? new Set<string>() : undefined
     let commaOffset: number | undefined
     this.#offset++
-    while (this.#next() !== end) {
+    while (this.#next() !== closer) {
       this.#scanValue(depth + 1, seenNames ? this.#scanName(seenNames) : 0)
       commaOffset = this.#next() === ',' ? this.#offset++ : undefined
-      if (commaOffset === undefined && this.#text[this.#offset] !== end) this.#expected(`a comma or ${end}`)
+      if (commaOffset === undefined && this.#text[this.#offset] !== closer) this.#expected(`a comma or ${closer}`)
     }
     if (commaOffset !== undefined) this.#leaveOutLastComma(commaOffset)
     this.#offset++
@@ -203,8 +203,8 @@ function lineCounter(text: string): (offset: number) => number {
 
 function locate(
   text: string,
-  value: unknown,
-  { starts, ends, nameStarts, nexts }: Positions,
+  rootValue: unknown,
+  { starts, ends, nameStarts, siblings }: Positions,
 ): DocumentWithSourcePositions {
   const getNameRange = (valueIndex: number): readonly [number, number] | undefined => {
     const nameStart = nameStarts[valueIndex]
@@ -212,7 +212,7 @@ function locate(
   }
   const listMembers = (parentIndex: number): readonly number[] => {
     const memberIndexes: number[] = []
-    for (let member = parentIndex + 1; member < (nexts[parentIndex] ?? 0); member = nexts[member] ?? Infinity)
+    for (let member = parentIndex + 1; member < (siblings[parentIndex] ?? 0); member = siblings[member] ?? Infinity)
       memberIndexes.push(member)
     return memberIndexes
   }
@@ -243,7 +243,7 @@ function locate(
   }
   let getLineAt: ((offset: number) => number) | undefined
   return {
-    value,
+    value: rootValue,
     lineOf(path) {
       const nearestIndex = findIndexesOnPath(path).at(-1) ?? 0
       getLineAt ??= lineCounter(text)

@@ -27,7 +27,7 @@ export interface ParseProblem {
   readonly says: string
 }
 
-export type ParsedDocument = DocumentWithSourcePositions | { readonly mistakes: readonly ParseProblem[] }
+export type ParsedDocument = DocumentWithSourcePositions | { readonly problems: readonly ParseProblem[] }
 
 const options = { prettyErrors: false, uniqueKeys: false }
 
@@ -37,7 +37,7 @@ export const parseYamlWithLocations = (text: string): ParsedDocument =>
     const document = parseDocument(text, { ...options, lineCounter })
     const parseProblems = mistakesIn(document, lineCounter)
     return parseProblems.length > 0
-      ? { mistakes: withUnicodeSpaceErrors(text, parseProblems) }
+      ? { problems: withUnicodeSpaceErrors(text, parseProblems) }
       : locate(document, document.toJS(), lineCounter)
   })
 
@@ -46,13 +46,13 @@ export const parseYamlDocumentsWithLocations = (text: string): ParsedDocument =>
   withLines(text, lineCounter => {
     const documents: readonly Document[] = parseAllDocuments(text, { ...options, lineCounter, merge: true })
     const parseProblems = documents.flatMap(document => mistakesIn(document, lineCounter))
-    if (parseProblems.length > 0) return { mistakes: withUnicodeSpaceErrors(text, parseProblems) }
+    if (parseProblems.length > 0) return { problems: withUnicodeSpaceErrors(text, parseProblems) }
     const rootNodes = documents.map(document => document.contents)
     checkYamlExpansionLimits(rootNodes)
-    const lines = new Set(documents.flatMap(misreadSpaces).map(offset => lineCounter.linePos(offset).line))
+    const badLines = new Set(documents.flatMap(misreadSpaces).map(offset => lineCounter.linePos(offset).line))
     const spaceErrors =
-      lines.size > 0 ? withUnicodeSpaceErrors<ParseProblem>(text, []).filter(({ line }) => lines.has(line)) : []
-    if (spaceErrors.length > 0) return { mistakes: spaceErrors }
+      badLines.size > 0 ? withUnicodeSpaceErrors<ParseProblem>(text, []).filter(({ line }) => badLines.has(line)) : []
+    if (spaceErrors.length > 0) return { problems: spaceErrors }
     const documentValues = documents.map(document => document.toJS({ maxAliasCount: -1 }))
     const [firstDocument] = documents
     return firstDocument && documents.length === 1
@@ -63,18 +63,18 @@ export const parseYamlDocumentsWithLocations = (text: string): ParsedDocument =>
 function withLines(text: string, parse: (lineCounter: LineCounter) => ParsedDocument): ParsedDocument {
   // The parser would take it for one line, and a file that begins with a comment for empty.
   if (!text.includes('\n') && /\r./.test(text))
-    return { mistakes: [{ line: 1, says: 'its lines end in CR alone; save it with Unix or Windows line ends' }] }
+    return { problems: [{ line: 1, says: 'its lines end in CR alone; save it with Unix or Windows line ends' }] }
   const lineCounter = new LineCounter()
   try {
     return parse(lineCounter)
   } catch (error) {
     if (error instanceof InvalidYamlError)
-      return { mistakes: [{ line: lineCounter.linePos(error.at).line, says: error.message }] }
-    if (error instanceof RangeError) return { mistakes: [{ line: 1, says: nestedTooDeeplyMessage }] }
+      return { problems: [{ line: lineCounter.linePos(error.charOffset).line, says: error.message }] }
+    if (error instanceof RangeError) return { problems: [{ line: 1, says: nestedTooDeeplyMessage }] }
     if (!(error instanceof ReferenceError)) throw error
     // With aliases of aliases, a few lines can expand to billions of values.
     return {
-      mistakes: [{ line: 1, says: error.message.startsWith('Excessive') ? tooManyAliasesMessage : error.message }],
+      problems: [{ line: 1, says: error.message.startsWith('Excessive') ? tooManyAliasesMessage : error.message }],
     }
   }
 }
@@ -110,14 +110,14 @@ function mistakesIn(document: Document, lineCounter: LineCounter): readonly Pars
   ]
 }
 
-function locate(document: Document, value: unknown, lineCounter: LineCounter): DocumentWithSourcePositions {
+function locate(document: Document, rootValue: unknown, lineCounter: LineCounter): DocumentWithSourcePositions {
   const getNodeAt = (path: ValuePath): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
   const getKeyNodeAt = (path: ValuePath): unknown => {
     const parent = path.length === 0 ? undefined : getNodeAt(path.slice(0, -1))
     return isMap(parent) ? parent.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))?.key : undefined
   }
   return {
-    value,
+    value: rootValue,
     lineOf(path) {
       for (let prefixLength = path.length; prefixLength >= 0; prefixLength--) {
         const pathPrefix = path.slice(0, prefixLength)
@@ -140,10 +140,10 @@ function keysGivenTwice(document: Document): readonly { offset: number; name: un
     Map(_, { items }) {
       const seenNames = new Set<unknown>()
       for (const { key } of items) {
-        const name = isScalar(key) ? key.value : key
+        const keyValue = isScalar(key) ? key.value : key
         const keyRange = rangeOfNode(key)
-        if (seenNames.has(name) && keyRange) duplicates.push({ offset: keyRange[0], name })
-        seenNames.add(name)
+        if (seenNames.has(keyValue) && keyRange) duplicates.push({ offset: keyRange[0], name: keyValue })
+        seenNames.add(keyValue)
       }
     },
   })

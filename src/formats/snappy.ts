@@ -19,12 +19,12 @@ const manyBytes = 32
  * @throws SnappyDamageError if the block is truncated, points outside itself, or has a different size than it claims
  */
 export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
-  const { size, start } = claimedSize(block)
+  const { size, dataStart } = claimedSize(block)
   if (size > limit) throw new SnappyDamageError(0, `it claims to hold ${size} bytes, more than the ${limit} allowed`)
 
   const output = new Uint8Array(size)
   let writtenBytes = 0
-  let pos = start
+  let pos = dataStart
 
   const reserveOutput = (length: number): number => {
     if (writtenBytes + length > size) throw new SnappyDamageError(pos, `it holds more than the ${size} bytes it claims`)
@@ -35,9 +35,9 @@ export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
     const tagByte = byteAt(block, pos)
     const elementType = tagByte & 3
     if (elementType === 0) {
-      const lengthWidth = Math.max(0, (tagByte >> 2) - 59)
-      const length = (lengthWidth === 0 ? tagByte >> 2 : littleEndian(block, pos + 1, lengthWidth)) + 1
-      const literalStart = pos + 1 + lengthWidth
+      const lengthByteCount = Math.max(0, (tagByte >> 2) - 59)
+      const length = (lengthByteCount === 0 ? tagByte >> 2 : littleEndian(block, pos + 1, lengthByteCount)) + 1
+      const literalStart = pos + 1 + lengthByteCount
       if (literalStart + length > block.length)
         throw new SnappyDamageError(pos, `a literal of ${length} bytes runs past the end`)
       const outputEnd = reserveOutput(length)
@@ -46,15 +46,15 @@ export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
       else for (let index = 0; index < length; index++) output[writtenBytes + index] = block[literalStart + index] ?? 0
       writtenBytes = outputEnd
     } else {
-      const distanceWidth = elementType === 1 ? 1 : elementType === 2 ? 2 : 4
+      const distanceByteCount = elementType === 1 ? 1 : elementType === 2 ? 2 : 4
       const copyLength = elementType === 1 ? ((tagByte >> 2) & 7) + 4 : (tagByte >> 2) + 1
-      const distance = littleEndian(block, pos + 1, distanceWidth) + (elementType === 1 ? (tagByte >> 5) * 256 : 0)
+      const distance = littleEndian(block, pos + 1, distanceByteCount) + (elementType === 1 ? (tagByte >> 5) * 256 : 0)
       if (distance === 0 || distance > writtenBytes)
         throw new SnappyDamageError(pos, `a copy reaches ${distance} bytes back from ${writtenBytes}`)
       const outputEnd = reserveOutput(copyLength)
       // Byte by byte: a copy may overlap what it writes, which is how Snappy repeats a pattern.
       for (; writtenBytes < outputEnd; writtenBytes++) output[writtenBytes] = output[writtenBytes - distance] ?? 0
-      pos += 1 + distanceWidth
+      pos += 1 + distanceByteCount
     }
   }
 
@@ -62,12 +62,12 @@ export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
   return output
 }
 
-function claimedSize(block: Uint8Array): { size: number; start: number } {
-  let size = 0
+function claimedSize(block: Uint8Array): { size: number; dataStart: number } {
+  let decodedBytes = 0
   for (let offset = 0; offset < 5; offset++) {
     const byte = byteAt(block, offset)
-    size += (byte & 0x7f) * 2 ** (7 * offset)
-    if (byte < 0x80) return { size, start: offset + 1 }
+    decodedBytes += (byte & 0x7f) * 2 ** (7 * offset)
+    if (byte < 0x80) return { size: decodedBytes, dataStart: offset + 1 }
   }
   throw new SnappyDamageError(0, 'its size field does not end')
 }

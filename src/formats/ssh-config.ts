@@ -16,19 +16,19 @@ export interface SshConfigDirective {
 /** Returns a directive for each line that is not empty or a comment. Never throws. */
 export function parseSshConfig(text: string): readonly SshConfigDirective[] {
   return text.split('\n').flatMap((line, index) => {
-    const [, name, rawValue = ''] = /^([^\s=#][^\s=]*)\s*=?\s*(.*)$/s.exec(line.trim()) ?? []
-    if (name === undefined) return []
-    const keyword = name.replaceAll('"', '').toLowerCase()
-    return { lineNumber: index + 1, name, keyword, rawValue, ...splitArguments(rawValue) }
+    const [, rawKeyword, rawValue = ''] = /^([^\s=#][^\s=]*)\s*=?\s*(.*)$/s.exec(line.trim()) ?? []
+    if (rawKeyword === undefined) return []
+    const keyword = rawKeyword.replaceAll('"', '').toLowerCase()
+    return { lineNumber: index + 1, name: rawKeyword, keyword, rawValue, ...splitArguments(rawValue) }
   })
 }
 
 /** Unlike a shell, ssh keeps a backslash unless a quote, a backslash or an unquoted space follows it. */
-function splitArguments(text: string): Pick<SshConfigDirective, 'args' | 'hasUnclosedQuote'> {
+function splitArguments(argumentText: string): Pick<SshConfigDirective, 'args' | 'hasUnclosedQuote'> {
   const args: string[] = []
   let currentWord: string | undefined
   let openQuote: string | undefined
-  for (const [charOrEscape] of text.matchAll(/\\["'\\ ]|./gs)) {
+  for (const [charOrEscape] of argumentText.matchAll(/\\["'\\ ]|./gs)) {
     if (currentWord === undefined && charOrEscape === '#') break
     if (openQuote === undefined && (charOrEscape === ' ' || charOrEscape === '\t')) {
       if (currentWord !== undefined) args.push(currentWord)
@@ -42,6 +42,6 @@ function splitArguments(text: string): Pick<SshConfigDirective, 'args' | 'hasUnc
     else currentWord += charOrEscape.at(-1)
   }
   // ssh refuses such a line. The quote is most likely part of a name.
-  if (openQuote !== undefined) return { args: text.split(/[ \t]+/), hasUnclosedQuote: true }
+  if (openQuote !== undefined) return { args: argumentText.split(/[ \t]+/), hasUnclosedQuote: true }
   return { args: currentWord === undefined ? args : [...args, currentWord], hasUnclosedQuote: false }
 }

@@ -59,11 +59,11 @@ const magic = Buffer.from('openssh-key-v1\0')
 /** Formats a private key file without a passphrase (openssh PROTOCOL.key). */
 export function formatPrivateKeyFile({ privateKey, publicKey, comment }: PrivateSshKey): string {
   const { seed, x } = halvesOf(privateKey)
-  const checkBytes = randomBytes(4)
+  const randomCheckBytes = randomBytes(4)
   const privateSection = Buffer.concat([
     ...[
-      checkBytes,
-      checkBytes,
+      randomCheckBytes,
+      randomCheckBytes,
       encodeSshString(keyType),
       encodeSshString(x),
       encodeSshString(Buffer.concat([seed, x])),
@@ -105,14 +105,14 @@ export function parsePrivateKeyFile(text: string): PrivateSshKey {
   if (fileReader.number() !== 1) throw new Error('it holds more than one key')
   const publicKey = Buffer.from(fileReader.string())
   parseEd25519PublicKey(publicKey)
-  const secretReader = createSshWireReader(fileReader.string())
-  const checkNumber = secretReader.number()
-  if (secretReader.number() !== checkNumber) throw new Error('it is damaged')
-  secretReader.string()
-  const rawPublicKey = secretReader.string()
-  const seed = secretReader.string().subarray(0, 32)
+  const privateSectionReader = createSshWireReader(fileReader.string())
+  const checkNumber = privateSectionReader.number()
+  if (privateSectionReader.number() !== checkNumber) throw new Error('it is damaged')
+  privateSectionReader.string()
+  const rawPublicKey = privateSectionReader.string()
+  const seed = privateSectionReader.string().subarray(0, 32)
   const jwk = { kty: 'OKP', crv: 'Ed25519', d: seed.toString('base64url'), x: rawPublicKey.toString('base64url') }
   const privateKey = createPrivateKey({ key: jwk, format: 'jwk' })
   if (!sshPublicKey(halvesOf(privateKey).x).equals(publicKey)) throw new Error('its two halves do not belong together')
-  return { privateKey, publicKey, comment: secretReader.string().toString() }
+  return { privateKey, publicKey, comment: privateSectionReader.string().toString() }
 }

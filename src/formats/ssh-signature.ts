@@ -22,7 +22,7 @@ const signedBytes = (namespace: string, hashAlgorithm: string, message: Uint8Arr
 
 export function createSshSignature(message: Uint8Array, namespace: string, key: PrivateSshKey): string {
   const signatureBytes = sign(null, signedBytes(namespace, 'sha512', message), key.privateKey)
-  const blob = Buffer.concat([
+  const signatureBlob = Buffer.concat([
     ...[
       magic,
       encodeSshUint32(version),
@@ -33,7 +33,7 @@ export function createSshSignature(message: Uint8Array, namespace: string, key: 
     ],
     encodeSshString(Buffer.concat([encodeSshString(signatureType), encodeSshString(signatureBytes)])),
   ])
-  return `${beginMarker}\n${toWrappedBase64(blob)}\n${endMarker}\n`
+  return `${beginMarker}\n${toWrappedBase64(signatureBlob)}\n${endMarker}\n`
 }
 
 /**
@@ -41,8 +41,8 @@ export function createSshSignature(message: Uint8Array, namespace: string, key: 
  * key.
  * @throws Error if it is not a signature of this message for this namespace
  */
-export function verifySshSignature(message: Uint8Array, namespace: string, signature: string): Buffer {
-  const [, base64] = new RegExp(`^${beginMarker}\n([A-Za-z0-9+/=\n]+)\n${endMarker}\n*$`).exec(signature) ?? []
+export function verifySshSignature(message: Uint8Array, namespace: string, armoredSignature: string): Buffer {
+  const [, base64] = new RegExp(`^${beginMarker}\n([A-Za-z0-9+/=\n]+)\n${endMarker}\n*$`).exec(armoredSignature) ?? []
   if (base64 === undefined) throw new Error('it is not an SSH signature')
   const blobReader = createSshWireReader(Buffer.from(base64, 'base64'))
   if (!blobReader.bytes(magic.length).equals(magic) || blobReader.number() !== version)

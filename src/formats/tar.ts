@@ -30,36 +30,36 @@ async function* requireTarEnd(chunks: AsyncIterable<unknown>): AsyncGenerator<Ui
     endDetector.pass(chunk)
     yield chunk
   }
-  if (!endDetector.isReached) throw new Error('the archive was cut off: the end of the tar is missing')
+  if (!endDetector.isEndReached) throw new Error('the archive was cut off: the end of the tar is missing')
 }
 
 /** Looks for a block of zeros where the next header would be. */
 class TarEnd {
-  readonly #header = Buffer.alloc(blockBytes)
-  #filledBytes = 0
-  #bytesLeft = 0
-  isReached = false
+  readonly #headerBlock = Buffer.alloc(blockBytes)
+  #headerBytesRead = 0
+  #contentBytesLeft = 0
+  isEndReached = false
 
   pass(chunk: Uint8Array): void {
-    for (let offset = 0; offset < chunk.length && !this.isReached; ) {
-      if (this.#bytesLeft > 0) {
-        const skippedBytes = Math.min(this.#bytesLeft, chunk.length - offset)
-        this.#bytesLeft -= skippedBytes
+    for (let offset = 0; offset < chunk.length && !this.isEndReached; ) {
+      if (this.#contentBytesLeft > 0) {
+        const skippedBytes = Math.min(this.#contentBytesLeft, chunk.length - offset)
+        this.#contentBytesLeft -= skippedBytes
         offset += skippedBytes
         continue
       }
-      const headerPart = chunk.subarray(offset, offset + blockBytes - this.#filledBytes)
-      this.#header.set(headerPart, this.#filledBytes)
-      this.#filledBytes += headerPart.length
+      const headerPart = chunk.subarray(offset, offset + blockBytes - this.#headerBytesRead)
+      this.#headerBlock.set(headerPart, this.#headerBytesRead)
+      this.#headerBytesRead += headerPart.length
       offset += headerPart.length
-      if (this.#filledBytes === blockBytes) this.#readHeader()
+      if (this.#headerBytesRead === blockBytes) this.#readHeader()
     }
   }
 
   #readHeader(): void {
-    this.#filledBytes = 0
-    if (this.#header.every(byte => byte === 0)) this.isReached = true
-    else this.#bytesLeft = Math.ceil(sizeIn(this.#header) / blockBytes) * blockBytes
+    this.#headerBytesRead = 0
+    if (this.#headerBlock.every(byte => byte === 0)) this.isEndReached = true
+    else this.#contentBytesLeft = Math.ceil(sizeIn(this.#headerBlock) / blockBytes) * blockBytes
   }
 }
 

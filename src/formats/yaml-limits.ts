@@ -21,10 +21,10 @@ export function hasMoreYamlTokensThan(text: string, maxTokens: number): boolean 
 
 export class InvalidYamlError extends Error {
   /** The offset in characters from the start of the text. */
-  readonly at: number
+  readonly charOffset: number
   constructor(node: Node, message: string) {
     super(message)
-    this.at = node.range?.[0] ?? 0
+    this.charOffset = node.range?.[0] ?? 0
   }
 }
 

@@ -20,7 +20,7 @@ interface NodeProblem {
   readonly message: string
   /** Undefined for the health check's own severity, which is the upper limit. */
   readonly severity?: Severity | undefined
-  readonly isUnknown?: boolean
+  readonly isStateUnknown?: boolean
 }
 
 /**
@@ -28,29 +28,29 @@ interface NodeProblem {
  * because its state is unknown.
  */
 export function combineNodeAnswers<T>(
-  answers: readonly PerNodeResult<T>[],
+  nodeAnswers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
   findProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
   const problems: NodeProblem[] = []
-  for (const answer of answers) {
+  for (const answer of nodeAnswers) {
     const { node } = answer
     if ('value' in answer) {
       const problem = findProblem(answer.value, node)
       if (typeof problem === 'string') problems.push({ node, message: problem })
       else if (problem) problems.push({ node, ...problem })
-    } else problems.push({ node, message: stripNodeName(answer), isUnknown: !answer.isDown })
+    } else problems.push({ node, message: stripNodeName(answer), isStateUnknown: !answer.isDown })
   }
   if (problems.length === 0) return { well: true, saw, wanted }
-  const descriptions = [...Map.groupBy(problems, ({ message }) => message)].map(
+  const problemTexts = [...Map.groupBy(problems, ({ message }) => message)].map(
     ([message, sameProblems]) => `${formatNodes(sameProblems)}: ${message}`,
   )
-  const unknown = problems.every(({ isUnknown }) => isUnknown)
+  const areAllUnknown = problems.every(({ isStateUnknown }) => isStateUnknown)
   const severity = findWorstSeverity(problems)
   return {
     well: false,
-    ...(unknown && { unknown }),
-    saw: formatShortList(descriptions, '; '),
+    ...(areAllUnknown && { unknown: areAllUnknown }),
+    saw: formatShortList(problemTexts, '; '),
     wanted,
     remedy,
     ...(severity && { severity }),
@@ -73,13 +73,13 @@ function findWorstSeverity(problems: readonly NodeProblem[]): Severity | undefin
  * @param noAnswerRemedy the suggestion to show if no node answers
  */
 export function evaluateRespondingNodes<T>(
-  answers: readonly PerNodeResult<T>[],
+  nodeAnswers: readonly PerNodeResult<T>[],
   { saw, wanted, remedy }: FindingTexts,
   noAnswerRemedy: Suggestion,
   findProblem: (answerValue: T, node: NodeName) => NodeCheckProblem,
 ): HealthFinding {
-  const successes = answers.filter(answer => 'value' in answer)
-  const failures = answers.filter(answer => 'trouble' in answer)
+  const successes = nodeAnswers.filter(answer => 'value' in answer)
+  const failures = nodeAnswers.filter(answer => 'trouble' in answer)
   const [firstFailure] = failures
   if (firstFailure && successes.length === 0) {
     const isUnknown = failures.some(({ isDown }) => !isDown)

@@ -20,7 +20,7 @@ export const getCheckTimeoutMs = (nodes: number): number => 60_000 + Math.floor(
 export async function askHealthChecks(
   ctx: ClusterContext,
   checks: readonly HealthCheck[],
-  { saveMetrics, ...history }: CheckHistory = { past: [], periodSeconds: 0 },
+  { saveMetrics, ...checkHistory }: CheckHistory = { past: [], periodSeconds: 0 },
   waitToRecheck?: WaitBeforeRecheck,
 ): Promise<readonly HealthCheckResult[]> {
   enableLongerResponseCaching(ctx)
@@ -33,7 +33,7 @@ export async function askHealthChecks(
   )
   const startAttempt = () => {
     const signal = abortAfter(timeoutMsPromise)
-    const observed = createHealthCheckDataSource(ctx, signal, history)
+    const observed = createHealthCheckDataSource(ctx, signal, checkHistory)
     return { observed, answer: (check: HealthCheck, limit: number) => awaitFinding(check.ask(observed, limit), signal) }
   }
   const firstAttempt = startAttempt()
@@ -45,10 +45,10 @@ export async function askHealthChecks(
       const threshold = limits[id] ?? check.limit?.usual ?? 0
       const runAttempt = (isFirst: boolean) => (isFirst ? firstAttempt : startAttempt()).answer(check, threshold)
       const { well: healthy, ...finding } = await runCheckWithRetries(check, runAttempt, waitToRecheck)
-      const saw = truncateMessage(finding.saw)
+      const observedText = truncateMessage(finding.saw)
       const remedy = finding.remedy ?? null
       const seconds = Math.round(performance.now() - checkStartMs) / 1000
-      return { id, title, category, severity, healthy, ...finding, saw, remedy, source, seconds }
+      return { id, title, category, severity, healthy, ...finding, saw: observedText, remedy, source, seconds }
     }),
   )
   await Promise.all([agentsPromise, saveMetrics?.(firstAttempt.observed)])
@@ -56,10 +56,10 @@ export async function askHealthChecks(
 }
 
 /** The time counts from when it is known, so that checks need not wait for that. */
-function abortAfter(timeoutMs: Promise<number>): AbortSignal {
+function abortAfter(timeoutMsPromise: Promise<number>): AbortSignal {
   const controller = new AbortController()
-  void timeoutMs.then(ms => {
-    const timeoutSignal = AbortSignal.timeout(ms)
+  void timeoutMsPromise.then(timeLimitMs => {
+    const timeoutSignal = AbortSignal.timeout(timeLimitMs)
     const forwardAbort = () => controller.abort(timeoutSignal.reason)
     if (timeoutSignal.aborted) forwardAbort()
     else timeoutSignal.addEventListener('abort', forwardAbort)
@@ -70,8 +70,8 @@ function abortAfter(timeoutMs: Promise<number>): AbortSignal {
 /** Waits for a check's finding. An exception or a timeout becomes a failed finding with the reason. */
 async function awaitFinding(pendingFinding: Promise<HealthFinding>, signal: AbortSignal): Promise<HealthFinding> {
   try {
-    const answer = await awaitUnlessAborted(pendingFinding, signal)
-    if (answer) return answer.value
+    const settledFinding = await awaitUnlessAborted(pendingFinding, signal)
+    if (settledFinding) return settledFinding.value
     throw new OperationError('no answer within the time limit')
   } catch (error) {
     const remedy = findErrorSuggestion(error)
@@ -81,7 +81,7 @@ async function awaitFinding(pendingFinding: Promise<HealthFinding>, signal: Abor
 }
 
 /** Waits the given number of seconds before check `checkId` is repeated. */
-type WaitBeforeRecheck = (seconds: number, checkId: string) => Promise<void>
+type WaitBeforeRecheck = (delaySeconds: number, checkId: string) => Promise<void>
 
 /**
  * Runs a check until it passes or runs out of attempts, and returns the last finding: an election takes seconds, and a
@@ -103,5 +103,5 @@ async function runCheckWithRetries(
   return { ...finding, saw: `${finding.saw}, ${looks.times} times in ${(looks.times - 1) * looks.apart} s` }
 }
 
-export const waitBeforeRecheck: WaitBeforeRecheck = (seconds, checkId) =>
-  withWaitIndicator('a second look at', checkId, pause(seconds * 1000))
+export const waitBeforeRecheck: WaitBeforeRecheck = (delaySeconds, checkId) =>
+  withWaitIndicator('a second look at', checkId, pause(delaySeconds * 1000))

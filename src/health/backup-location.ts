@@ -18,9 +18,9 @@ type LocationAssessment = Pick<CheckVerdict, 'saw' | 'remedy'>
  */
 export async function assessBackupStoreSafety(ctx: ClusterContext): Promise<LocationAssessment> {
   const assessments = await Promise.all(listStoreNames(ctx).map(name => assessStore(getContextForStore(ctx, name))))
-  const saw = assessments.map(assessment => assessment.saw).join('; ')
+  const combinedText = assessments.map(assessment => assessment.saw).join('; ')
   const remedy = assessments.some(assessment => assessment.remedy === undefined) ? undefined : assessments[0]?.remedy
-  return remedy === undefined ? { saw } : { saw, remedy }
+  return remedy === undefined ? { saw: combinedText } : { saw: combinedText, remedy }
 }
 
 async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
@@ -28,13 +28,13 @@ async function assessStore(ctx: ClusterContext): Promise<LocationAssessment> {
   const { nodes } = ctx.file
   const storeSettings = getStoreSettings(ctx)
   if (storeSettings && 's3' in storeSettings) {
-    const retention = await store.staysAfterRemoval()
-    if (retention?.isSuspended)
+    const versioning = await store.staysAfterRemoval()
+    if (versioning?.isSuspended)
       return { saw: `versioning of ${store.where} is suspended`, remedy: 'switch on versioning for the bucket' }
-    if (retention && storeSettings.s3.objectLock)
+    if (versioning && storeSettings.s3.objectLock)
       return { saw: `${store.where} keeps locked versions of what is deleted (Object Lock)` }
-    if (retention?.isCertain) return { saw: `${store.where} keeps versions of what is deleted` }
-    if (retention) return { saw: retention.message, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
+    if (versioning?.keepsAllVersions) return { saw: `${store.where} keeps versions of what is deleted` }
+    if (versioning) return { saw: versioning.message, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
     return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
   }
   for await (const _ of store.list(`${ctx.file.cluster.name}/`)) break // Start a listing only to test the store: it fails if the directory is gone.

@@ -69,7 +69,7 @@ export interface BackupStatus {
  */
 export async function getBackupStatus(
   ctx: ClusterContext,
-  versions: Promise<readonly string[]>,
+  dcosVersions: Promise<readonly string[]>,
 ): Promise<BackupStatus> {
   const catalog = await getBackupCatalog(ctx)
   const { newest, passedOver } = await findNewestGoodBackup(catalog)
@@ -81,27 +81,27 @@ export async function getBackupStatus(
   }))
   const readableBackups = passedOver.flatMap(({ assessed }) => assessed ?? [])
   const appCountBackup = newest ?? readableBackups.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
-  const apps = findAppCount(appCountBackup ? [appCountBackup] : [])
+  const backupAppCount = findAppCount(appCountBackup ? [appCountBackup] : [])
   if (!newest)
     return {
       newest: null,
-      apps,
+      apps: backupAppCount,
       passedOver: skippedBackups,
       deletedHint: await findVersionedBucketUndeleteHint(await ctx.store()),
     }
   const { manifest } = newest
-  const [running, earlierBackups] = await Promise.all([versions, findEarlierBackupsForShrinkCheck(catalog, newest)])
+  const [running, earlierBackups] = await Promise.all([dcosVersions, findEarlierBackupsForShrinkCheck(catalog, newest)])
   const manifests = earlierBackups.map(backup => backup.manifest)
   const [shrinkage] = findBackupShrinkage(manifest, manifests, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id])
   const { restores } = assessBackup(newest, { running })
-  const limits = describeWhatCannotBeRestored(
+  const restoreLimitations = describeWhatCannotBeRestored(
     restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
   )
-  const isOutdated = limits.length > 0 && running.length === 1
+  const isOutdated = restoreLimitations.length > 0 && running.length === 1
   return {
-    newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits, isOutdated },
-    shrunk: shrinkage && { before: shrinkage.before, says: shrinkage.says },
-    apps,
+    newest: { ...getBackedUpZnodeTreeSize(newest), host: manifest.host, limits: restoreLimitations, isOutdated },
+    shrunk: shrinkage && { before: shrinkage.earlierBackup, says: shrinkage.says },
+    apps: backupAppCount,
     appsBefore: findAppCount(earlierBackups),
     passedOver: skippedBackups,
   }
@@ -113,10 +113,10 @@ const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
 /** Returns the app count of the first backup that contains Marathon's apps. */
 function findAppCount(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
   for (const backup of backups) {
-    const count = getBackupZnodeAndAppCounts(backup.manifest).get('apps')
-    if (count === undefined) continue
+    const appCount = getBackupZnodeAndAppCounts(backup.manifest).get('apps')
+    if (appCount === undefined) continue
     const cannotRestore = findRefused(backup)
-    return { backup: backup.backup, count, ...(cannotRestore.length > 0 && { cannotRestore }) }
+    return { backup: backup.backup, count: appCount, ...(cannotRestore.length > 0 && { cannotRestore }) }
   }
   return null
 }

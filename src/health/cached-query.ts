@@ -38,47 +38,47 @@ export const shortMaxAgeMs = 15_000
 export const longMaxAgeMs = 60_000
 
 interface CachedFact<T> {
-  last?: { readonly value: T; readonly at: Date }
+  lastSuccess?: { readonly value: T; readonly at: Date }
   failure?: QueryFailure<T> | undefined
   inFlight?: Promise<QueryResult<T>> | undefined
 }
 
 export class QueryCache {
-  readonly #facts = new Map<string, CachedFact<unknown>>()
+  readonly #factByName = new Map<string, CachedFact<unknown>>()
 
   /** @param timeoutMs how long the round waits for an answer. A later round picks up one that arrives late. */
   startRound(now: Date, timeoutMs = Number.POSITIVE_INFINITY): Query {
     return async <T>(factName: string, fetchFact: () => Promise<T>, maxAgeMs = 0): Promise<QueryResult<T>> => {
       const fact = this.#getFact<T>(factName)
-      const ageMs = fact.last ? now.getTime() - fact.last.at.getTime() : Number.POSITIVE_INFINITY
-      if (fact.last && !fact.failure && ageMs < maxAgeMs) return { value: fact.last.value }
+      const ageMs = fact.lastSuccess ? now.getTime() - fact.lastSuccess.at.getTime() : Number.POSITIVE_INFINITY
+      if (fact.lastSuccess && !fact.failure && ageMs < maxAgeMs) return { value: fact.lastSuccess.value }
       fact.inFlight ??= refresh(fact, fetchFact, now)
       const result = await awaitWithTimeout(fact.inFlight, timeoutMs)
       if (result && 'value' in result) return result
-      const { last, failure } = fact
+      const { lastSuccess, failure } = fact
       // The query is still running, so keep using the cached value for a while: a store that always takes ten seconds is
       // not a failure.
-      if (!result && last && !failure && ageMs < maxAgeMs + 3 * timeoutMs) return { value: last.value }
-      return { ...(result ?? failure ?? pending), ...(last && { last }) }
+      if (!result && lastSuccess && !failure && ageMs < maxAgeMs + 3 * timeoutMs) return { value: lastSuccess.value }
+      return { ...(result ?? failure ?? pending), ...(lastSuccess && { last: lastSuccess }) }
     }
   }
 
   /** Asks nothing, and returns the answer that has arrived. */
   readonly peek: Query = async <T>(factName: string): Promise<QueryResult<T>> => {
-    const { last, failure } = this.#getFact<T>(factName)
-    return failure ?? (last ? { value: last.value } : pending)
+    const { lastSuccess, failure } = this.#getFact<T>(factName)
+    return failure ?? (lastSuccess ? { value: lastSuccess.value } : pending)
   }
 
   #getFact<T>(factName: string): CachedFact<T> {
-    return getOrCreate(this.#facts, factName, () => ({})) as CachedFact<T>
+    return getOrCreate(this.#factByName, factName, () => ({})) as CachedFact<T>
   }
 }
 
-async function refresh<T>(fact: CachedFact<T>, fetchFact: () => Promise<T>, now: Date): Promise<QueryResult<T>> {
+async function refresh<T>(cachedFact: CachedFact<T>, fetchFact: () => Promise<T>, now: Date): Promise<QueryResult<T>> {
   const result = await captureQueryResultOrError(fetchFact)
-  fact.inFlight = undefined
-  fact.failure = 'trouble' in result ? result : undefined
-  if ('value' in result) fact.last = { value: result.value, at: now }
+  cachedFact.inFlight = undefined
+  cachedFact.failure = 'trouble' in result ? result : undefined
+  if ('value' in result) cachedFact.lastSuccess = { value: result.value, at: now }
   return result
 }
 

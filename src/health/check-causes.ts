@@ -31,9 +31,9 @@ export async function runChecksWithDiagnosis(
 ): Promise<ExplainedResults> {
   let search: Promise<readonly DiagnosedCause[]> | undefined
   const startDiagnosis = () => {
-    search ??= import('./find-causes.ts').then(status => status.findCausesWithoutBackups(ctx, { findsChanges: false }))
+    search ??= import('./find-causes.ts').then(finder => finder.findCausesWithoutBackups(ctx, { findsChanges: false }))
   }
-  const watchCheck = (check: HealthCheck): HealthCheck => ({
+  const diagnoseOnFailure = (check: HealthCheck): HealthCheck => ({
     ...check,
     ask(dataSource, checkLimit) {
       const pendingFinding = check.ask(dataSource, checkLimit)
@@ -41,7 +41,7 @@ export async function runChecksWithDiagnosis(
       return pendingFinding
     },
   })
-  const checkResults = await executeChecks(selectedChecks.map(watchCheck))
+  const checkResults = await executeChecks(selectedChecks.map(diagnoseOnFailure))
   if ([...(ctx.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) startDiagnosis()
   const hasDiagnosableFailure = checkResults.some(({ id, healthy }) => !healthy && isDiagnosedCheck(id))
   // Drop the catch-all for unexplained symptoms: the failed checks describe those better.

@@ -66,7 +66,7 @@ export async function runCheckCommand(
   const hasBasicChecks = chosenChecks.some(({ isBasic }) => isBasic)
   // A basic check that is run by name fails at any severity, because scripts wait with `until dcosctl check
   // one-version`.
-  const failOn = flags.failOn ?? (name !== undefined && hasBasicChecks ? 'note' : 'error')
+  const failOnSeverity = flags.failOn ?? (name !== undefined && hasBasicChecks ? 'note' : 'error')
   return withClusterFromFile(await configPromise, async baseCtx => {
     const ctx = all ? baseCtx : withoutLoginRetries(baseCtx)
     const { cluster } = ctx.file
@@ -89,25 +89,25 @@ export async function runCheckCommand(
 
     const checksWithoutCause = checks.filter(({ cause }) => cause === undefined)
     const [suggestions, failureReason] = await strategy.explainFailures(ctx, checksWithoutCause)
-    const error = failedChecksError(cluster.name, checks, failOn, suggestions, failureReason, causes)
+    const error = failedChecksError(cluster.name, checks, failOnSeverity, suggestions, failureReason, causes)
     // If checks failed, wait only a second for the backup store.
     const silent = await (error ? Promise.race([pendingUnnoticed, pause(1000, [], { ref: false })]) : pendingUnnoticed)
-    const warningLines = all || error ? [] : await strategy.formatWarnings(checks, failOn)
+    const warningLines = all || error ? [] : await strategy.formatWarnings(checks, failOnSeverity)
     // The table would only repeat the cause, and push it off a terminal.
     const hidesCheckTable =
       process.stdout.isTTY &&
       !isVerbose() &&
       error !== undefined &&
       causes.length > 0 &&
-      checks.every(({ healthy, severity, cause }) => healthy || cause || !isSeverityAtLeast(severity, failOn))
+      checks.every(({ healthy, severity, cause }) => healthy || cause || !isSeverityAtLeast(severity, failOnSeverity))
     const rendererByFormat = {
       prometheus: () => formatChecksAsPrometheus(cluster, checks, gauges),
-      junit: () => formatChecksAsJunit(cluster.name, checks, failOn),
+      junit: () => formatChecksAsJunit(cluster.name, checks, failOnSeverity),
       text: () =>
         [
           ...formatCauseSection([...causes, ...silent]),
           all
-            ? formatFailedChecksPage(checks, failOn, colours)
+            ? formatFailedChecksPage(checks, failOnSeverity, colours)
             : hidesCheckTable
               ? 'To see each check, add --verbose.'
               : formatCheckTable(checks, colours),
@@ -145,14 +145,14 @@ export async function checkUpgradeReadiness(flags: CheckFlags): ReturnType<typeo
 /** Returns a context that never waits twice for an unreachable node. Use it only for a single pass of checks. */
 export function withoutLoginRetries(ctx: ClusterContext): ClusterContext {
   const errorByNode = new Map<string, NodeUnreachableError>()
-  const host: ClusterContext['hosts']['host'] = async nodeName => {
+  const connectToHost: ClusterContext['hosts']['host'] = async nodeName => {
     if (errorByNode.has(nodeName)) throw errorByNode.get(nodeName)
     return ctx.hosts.host(nodeName).catch((error: unknown) => {
       if (error instanceof NodeUnreachableError) errorByNode.set(nodeName, error)
       throw error
     })
   }
-  return { ...ctx, hosts: { ...ctx.hosts, host }, cache: new Map() }
+  return { ...ctx, hosts: { ...ctx.hosts, host: connectToHost }, cache: new Map() }
 }
 
 const defaultPeriod = '24h'
@@ -168,8 +168,8 @@ export async function loadCheckHistory(
 ): Promise<CheckHistory> {
   const periodSeconds = parseDuration(since ?? defaultPeriod)
   if (!periodSeconds) throw usageError(`${since} is not a duration such as 90m, 24h or 7d.`)
-  const past = await metricsHistoryFile.read(environment, clusterName)
-  if (since !== undefined && !record && past.length === 0)
+  const pastReadings = await metricsHistoryFile.read(environment, clusterName)
+  if (since !== undefined && !record && pastReadings.length === 0)
     throw refusedError(
       `No numbers of ${clusterName} were recorded on this host yet, so there is nothing to compare with.`,
       suggest`nightly backups record them:  dcosctl backup schedule --help`,
@@ -177,5 +177,5 @@ export async function loadCheckHistory(
     )
   const saveMetrics = async (dataSource: HealthCheckDataSource) =>
     metricsHistoryFile.record(environment, clusterName, await takeMetricsReading(dataSource))
-  return { past, periodSeconds, ...(record ? { saveMetrics } : {}) }
+  return { past: pastReadings, periodSeconds, ...(record ? { saveMetrics } : {}) }
 }

@@ -20,13 +20,13 @@ import {
 
 export interface StatusOptions {
   /** The basic health checks to run. A page that is kept open repeats only those that log in to no agent. */
-  readonly checks?: 'all' | 'repeated'
+  readonly checkMode?: 'all' | 'repeated'
   readonly findsChanges?: boolean
   /** By default, each fact is asked for once, and waited for. */
   readonly query?: Query
 }
 
-export const fullDiagnosis: StatusOptions = { checks: 'all', findsChanges: true }
+export const fullDiagnosis: StatusOptions = { checkMode: 'all', findsChanges: true }
 
 /** `one-version` logs in to agents, and the page shows deployments anyway. */
 const notRepeatedCheckIds = ['one-version', 'no-deployments']
@@ -42,7 +42,7 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
   ctx: ClusterContext,
   queryFact: Query,
   diagnose: (evidence: E) => readonly DiagnosedCause[],
-  { checks: checkMode, findsChanges }: StatusOptions,
+  { checkMode, findsChanges }: StatusOptions,
 ): (evidence: E) => Promise<CompletedDiagnosis> {
   const checksPromise = checkMode && queryFact('checks', () => runBasicChecks(ctx, checkMode), shortMaxAgeMs)
   return async evidence => {
@@ -65,7 +65,7 @@ export function startChecksForDiagnosis<E extends HostEvidence>(
   }
 }
 
-async function runBasicChecks(ctx: ClusterContext, checkMode: StatusOptions['checks']) {
+async function runBasicChecks(ctx: ClusterContext, checkMode: StatusOptions['checkMode']) {
   // Load the checks while the logins are under way.
   const [{ askHealthChecks }, { quickHealthChecks }] = await Promise.all([
     import('./ask-checks.ts'),
@@ -74,9 +74,9 @@ async function runBasicChecks(ctx: ClusterContext, checkMode: StatusOptions['che
   const basicChecks = keepItemsSupportedByCluster(ctx.file, quickHealthChecks).filter(
     ({ id, severity }) => severity === 'error' && (checkMode === 'all' || !notRepeatedCheckIds.includes(id)),
   )
-  const results = await askHealthChecks(ctx, basicChecks)
-  const failures = results.filter(({ healthy, severity }) => !healthy && severity === 'error')
-  return { at: new Date(), all: results.length, failed: failures }
+  const checkResults = await askHealthChecks(ctx, basicChecks)
+  const failures = checkResults.filter(({ healthy, severity }) => !healthy && severity === 'error')
+  return { at: new Date(), all: checkResults.length, failed: failures }
 }
 
 async function addChangesAndErrors(

@@ -33,7 +33,7 @@ export async function getEnsembleStatus(
   { query = new QueryCache().startRound(now), ...options } = fullDiagnosis,
 ): Promise<EnsembleStatus> {
   enableLongerResponseCaching(ctx)
-  const diagnose = startChecksForDiagnosis(ctx, query, diagnoseEnsemble, options)
+  const completeDiagnosis = startChecksForDiagnosis(ctx, query, diagnoseEnsemble, options)
   const queryMember = ({ name, address }: Pick<MemberRow, 'name' | 'address'>) =>
     awaitFields({
       name,
@@ -51,15 +51,15 @@ export async function getEnsembleStatus(
     ...queryCommonFacts(ctx, query, Promise.resolve([])),
   })
   const liveServers = rows.flatMap(({ server }) => getQueryValueIfAnswered(server) ?? [])
-  const { run, followed } = getQueryValueIfAnswered(lock) ?? {}
-  const diagnosis = await diagnose({
+  const { run, activeRunName } = getQueryValueIfAnswered(lock) ?? {}
+  const diagnosis = await completeDiagnosis({
     masters: rows.map(({ name, server }) => ({ name, zookeeper: mapQueryResult(server, ({ mode }) => mode) })),
     nodes: new Map(rows.flatMap(({ name, host }) => (host ? [[name, host]] : []))),
     ...getLargestZnodeTreeSize(liveServers),
     backup,
-    comparison: compared,
+    memberComparison: compared,
     run,
-    activeRun: followed,
+    activeRunName,
     steps: steps.flatMap(stepsResult => getQueryValueIfAnswered(stepsResult)?.steps ?? []),
     now,
   })

@@ -25,9 +25,9 @@ export async function suggestZookeeperRebuild(
   const isZookeeperFailure = ({ id, healthy }: HealthCheckResult) =>
     !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
   if (!checkResults.some(isZookeeperFailure)) return []
-  const stateQueries = listMasterNames(ctx).map(async name => {
-    const serverState = await ignoreMissing(fetchZookeeperState(ctx, name), provesServiceDown)
-    return { name, mode: serverState?.mode }
+  const stateQueries = listMasterNames(ctx).map(async masterName => {
+    const serverState = await ignoreMissing(fetchZookeeperState(ctx, masterName), provesServiceDown)
+    return { name: masterName, mode: serverState?.mode }
   })
   // Suggest nothing if a server can't be queried, because it may be healthy.
   const node = await Promise.all(stateQueries).then(findOnlyMemberOutOfQuorum, () => undefined)
@@ -53,10 +53,10 @@ export async function explainStrictModeFailures(
   checkResults: readonly HealthCheckResult[],
 ): Promise<string | undefined> {
   if (checkResults.every(({ healthy }) => healthy)) return undefined
-  const isStrict = await queryNodesUntilOneAnswers(listMasterNames(ctx), async master => {
+  const isStrictMode = await queryNodesUntilOneAnswers(listMasterNames(ctx), async master => {
     const host = await ctx.hosts.host(master)
     const scriptOptions = { purpose: 'checking for strict mode', runAs: 'root', timeoutMs: 10_000 } as const
     return (await host.run(detectStrictModeScript, scriptOptions)).exit === 0
   }).catch(() => false)
-  return isStrict ? strictModeUnsupportedMessage : undefined
+  return isStrictMode ? strictModeUnsupportedMessage : undefined
 }

@@ -36,11 +36,11 @@ export function formatMasterQueryFailures(
   return masters.flatMap(({ name, version: login, zookeeper, mesos, marathon }) => {
     if (listNodesWithoutLogin(causes).includes(name) && !('trouble' in zookeeper && zookeeper.last)) return []
     const timeByProblem = new Map<string, number | undefined>()
-    for (const [kind, answer] of Object.entries({ login, zookeeper, mesos, marathon })) {
+    for (const [service, answer] of Object.entries({ login, zookeeper, mesos, marathon })) {
       if ('value' in answer) continue
       const cause = causes.find(
         ({ id, explains }) =>
-          id !== unexplainedCauseId && !answer.isPending && explains.some(symptom => symptom === `${kind}:${name}`),
+          id !== unexplainedCauseId && !answer.isPending && explains.some(symptom => symptom === `${service}:${name}`),
       )
       const problem = answer.trouble + formatCauseSuffix(cause?.id)
       timeByProblem.set(problem, Math.max(timeByProblem.get(problem) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
@@ -58,17 +58,17 @@ export function formatMasterQueryFailures(
  * unreachable masters count as unknown.
  */
 export function formatQuorumStatus(masters: readonly MasterStatusRow[]): StatusParagraphs {
-  function count<T>(answers: readonly QueryResult<T>[], takesPart: (role: T) => boolean, leads: (role: T) => boolean) {
-    const roles = answers.flatMap(answer => ('value' in answer && takesPart(answer.value) ? [answer.value] : []))
+  function count<T>(answers: readonly QueryResult<T>[], isInQuorum: (role: T) => boolean, leads: (role: T) => boolean) {
+    const roles = answers.flatMap(answer => ('value' in answer && isInQuorum(answer.value) ? [answer.value] : []))
     const unknownCount = answers.filter(roleResult => 'trouble' in roleResult && !roleResult.isDown).length
     const hasQuorum = roles.length > masters.length / 2 && roles.some(leads)
-    const mayHave = unknownCount > 0 && roles.length + unknownCount > masters.length / 2
+    const mayBeOk = unknownCount > 0 && roles.length + unknownCount > masters.length / 2
     const problemText = roles.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
-    return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknownCount} unknown` : problemText}`
+    return `${roles.length} of ${masters.length}${hasQuorum ? '' : mayBeOk ? `, ${unknownCount} unknown` : problemText}`
   }
   const zookeeperText = count(
     masters.map(master => master.zookeeper),
-    value => !isStandaloneAmongOthers({ value }, masters),
+    zookeeperMode => !isStandaloneAmongOthers({ value: zookeeperMode }, masters),
     isLeaderMode,
   )
   const mesosText = count(
@@ -85,7 +85,7 @@ export function formatAgentsSummary(agentsSummary: AgentsSummary): StatusParagra
   const inactiveText = inactive.length > 0 ? `, not active: ${formatShortList(inactive)}` : ''
   const versionCountTexts = Object.entries(mesos).map(([mesosVersion, count]) => `${count} run Mesos ${mesosVersion}`)
   const versionsText = versionCountTexts.length > 1 ? formatShortList(versionCountTexts) : ''
-  const parts = [
+  const summaryParts = [
     `${active} active${inactiveText}`,
     missing.length > 0 ? `not in Mesos: ${formatShortList(missing)}` : '',
     describeDeactivatedAgents(deactivated),
@@ -94,10 +94,10 @@ export function formatAgentsSummary(agentsSummary: AgentsSummary): StatusParagra
     formatShortList(unreachable.map(describeUnreachableAgent), '; '),
     formatShortList(refused, '; '),
   ]
-  return [parts.filter(Boolean).join('; '), formatUsage(used)]
+  return [summaryParts.filter(Boolean).join('; '), formatUsage(used)]
 }
 
-const percent = (share: number): string => `${Math.round(share * 100)}%`
+const percent = (fraction: number): string => `${Math.round(fraction * 100)}%`
 
 const formatUsage = ({ cpus, memory, disk }: AgentsSummary['used']): string =>
   `In use: ${percent(cpus)} of the CPUs, ${percent(memory)} of the memory, ${percent(disk)} of the disks`

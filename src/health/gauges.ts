@@ -14,12 +14,12 @@ export function addPrometheusGaugeCollection({ saveMetrics, ...history }: CheckH
   readonly gauges: PrometheusMetric[]
   readonly history: CheckHistory
 } {
-  const gauges: PrometheusMetric[] = []
+  const collectedGauges: PrometheusMetric[] = []
   const collectAndSaveMetrics = async (dataSource: HealthCheckDataSource) => {
-    gauges.push(...(await collectGauges(dataSource)))
+    collectedGauges.push(...(await collectGauges(dataSource)))
     await saveMetrics?.(dataSource)
   }
-  return { gauges, history: { ...history, saveMetrics: collectAndSaveMetrics } }
+  return { gauges: collectedGauges, history: { ...history, saveMetrics: collectAndSaveMetrics } }
 }
 
 /** Builds the gauges. Services that didn't answer are left out; a check reports why. */
@@ -28,14 +28,14 @@ async function collectGauges(dataSource: HealthCheckDataSource): Promise<readonl
   const [mesosAnswers, zookeeperAnswers, hostAnswers] = await Promise.all([mesos(), zookeeper(), masterHosts()])
   const leaderMetrics = findMesosLeaderMetrics(mesosAnswers)
   const readLeaderMetric = (metricName: string) => leaderMetrics?.[`master/${metricName}`]
-  const buildZookeeperSamples = (counterName: string, divisor = 1): readonly Sample[] =>
-    samplesPerMaster(zookeeperAnswers, counters => [[parseScaled(counters.get(counterName), divisor), {}]])
+  const buildZookeeperSamples = (counterName: string, unitDivisor = 1): readonly Sample[] =>
+    samplesPerMaster(zookeeperAnswers, counters => [[parseScaled(counters.get(counterName), unitDivisor), {}]])
   const { name: cluster, id } = ctx.file.cluster
-  const buildGauge = (gaugeName: string, help: string, samples: readonly Sample[]): readonly PrometheusMetric[] => {
+  const buildGauge = (gaugeName: string, helpText: string, samples: readonly Sample[]): readonly PrometheusMetric[] => {
     const validSamples = samples.flatMap(([value, labels]) =>
       value === undefined || !Number.isFinite(value) ? [] : [{ value, labels: { cluster, cluster_id: id, ...labels } }],
     )
-    return validSamples.length === 0 ? [] : [{ name: `dcosctl_${gaugeName}`, help, samples: validSamples }]
+    return validSamples.length === 0 ? [] : [{ name: `dcosctl_${gaugeName}`, help: helpText, samples: validSamples }]
   }
   return [
     ...buildGauge('resources_used_ratio', 'Share of what all agents offer that is in use, from 0 to 1.', [
@@ -83,5 +83,5 @@ const samplesPerMaster = <T>(
       : [],
   )
 
-const parseScaled = (text: string | undefined, divisor: number): number | undefined =>
-  text === undefined ? undefined : Number(text) / divisor
+const parseScaled = (counterText: string | undefined, divisor: number): number | undefined =>
+  counterText === undefined ? undefined : Number(counterText) / divisor

@@ -178,8 +178,8 @@ const readOnlyEndpoints = {
 
 async function newestBackups(catalog: BackupCatalog): Promise<readonly AssessedBackup[]> {
   const { newest, passedOver } = await findNewestGoodBackup(catalog)
-  const lastBackup = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
-  return lastBackup ? [lastBackup, ...(await findEarlierBackupsForShrinkCheck(catalog, lastBackup))] : []
+  const latestBackup = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
+  return latestBackup ? [latestBackup, ...(await findEarlierBackupsForShrinkCheck(catalog, latestBackup))] : []
 }
 
 function memoize<T>(fetchValue: () => Promise<T>): () => Promise<T> {

@@ -43,7 +43,7 @@ export interface HealthCheck {
   /** The default limit and its unit. `checks.limits` in the cluster file overrides it. */
   readonly limit?: { readonly usual: number; readonly unit: string }
   /** Runs the check. It must never report something as healthy that it could not measure. */
-  ask(dataSource: HealthCheckDataSource, limit: number): Promise<HealthFinding>
+  ask(dataSource: HealthCheckDataSource, threshold: number): Promise<HealthFinding>
 }
 
 /** The result of one check, as `check --json` prints it. Scripts rely on the field names. */

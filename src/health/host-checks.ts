@@ -13,7 +13,7 @@ interface HostCheck extends Omit<HealthCheck, 'ask'> {
   readonly okText: string
   readonly wanted: string
   readonly remedy: Suggestion
-  findProblem(hostFacts: HostFacts, limit: number, nowMs: number): NodeCheckProblem
+  findProblem(hostFacts: HostFacts, threshold: number, nowMs: number): NodeCheckProblem
 }
 
 type HostsQuery = (
@@ -25,11 +25,11 @@ const defineHostCheck =
   ({ okText, wanted, remedy, findProblem, ...checkFields }: HostCheck): HealthCheck => ({
     ...checkFields,
     remedy,
-    async ask(dataSource, limit) {
+    async ask(dataSource, threshold) {
       const { hosts, rest } = await fetchHosts(dataSource)
       const findingTexts = { saw: okText, wanted, remedy }
       const finding = evaluateRespondingNodes(hosts, findingTexts, runLoginCheckSuggestion, hostFacts =>
-        findProblem(hostFacts, limit, dataSource.now),
+        findProblem(hostFacts, threshold, dataSource.now),
       )
       return appendSkippedNote(finding, rest)
     },
@@ -40,8 +40,8 @@ export const defineMasterHostCheck = defineHostCheck(async ({ masterHosts }) => 
 /** Defines a check for masters and agents. In a large cluster, only a sample of the agents is checked. */
 export const defineMasterAndAgentHostCheck = defineHostCheck(async ({ nodeHosts }) => nodeHosts())
 
-const appendSkippedNote = (finding: HealthFinding, note: string | undefined): HealthFinding =>
-  note === undefined ? finding : { ...finding, saw: `${finding.saw}; ${note}` }
+const appendSkippedNote = (finding: HealthFinding, skippedAgentsNote: string | undefined): HealthFinding =>
+  skippedAgentsNote === undefined ? finding : { ...finding, saw: `${finding.saw}; ${skippedAgentsNote}` }
 
 export const runLoginCheckSuggestion = suggest`see why:  dcosctl check hosts-answer`
 
@@ -54,11 +54,11 @@ export const canLogInToNodesHealthCheck: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/system-requirements/',
   async ask({ nodeHosts }) {
     const { hosts, rest } = await nodeHosts()
-    const remedy = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
+    const suggestion = suggest`log in as dcosctl does, on this host:  ssh NODE sudo true`
     const findingTexts = {
       saw: `${hosts.length} of ${hosts.length} can be reached`,
       wanted: 'a login and sudo on every node',
-      remedy,
+      remedy: suggestion,
     }
     const finding = combineNodeAnswers(hosts, findingTexts, () => undefined)
     return appendSkippedNote(finding, rest)

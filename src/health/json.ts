@@ -13,15 +13,15 @@ import type { HealthCheckResult } from './health-check.ts'
 
 export const toCheckCommandJson = (
   cluster: ClusterStatus['cluster'],
-  healthy: boolean,
+  isHealthy: boolean,
   checkResults: readonly HealthCheckResult[],
   causes: readonly DiagnosedCause[] = [],
 ) => ({
   cluster,
-  healthy,
-  well: healthy,
+  healthy: isHealthy,
+  well: isHealthy,
   causes,
-  checks: checkResults.map(check => ({ ...check, well: check.healthy })),
+  checks: checkResults.map(checkResult => ({ ...checkResult, well: checkResult.healthy })),
 })
 
 export function toStatusJson(status: ClusterStatus) {

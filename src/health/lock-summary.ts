@@ -23,15 +23,15 @@ import { describeSettingsDrift } from '../runs/settings-drift.ts'
 import type { RunEvidence } from './causes/cause.ts'
 
 /** Returns who holds the lock, plus the run's progress if it was started on this host. */
-export async function summarizeLockHolder(ctx: ClusterContext, lock: LockHolderInfo) {
-  const listedRun = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lock.run)
+export async function summarizeLockHolder(ctx: ClusterContext, lockHolder: LockHolderInfo) {
+  const listedRun = await readRun(getRunsFolder(process.env, ctx.file.cluster.name), lockHolder.run)
   const progressText = await describeLocalRunProgress(listedRun)
   const lanes = 'state' in listedRun ? [...listedRun.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
-    says: [describeLockHolder(lock), progressText ?? []].flat().join('. '),
+    says: [describeLockHolder(lockHolder), progressText ?? []].flat().join('. '),
     /** The run's name, if a process is still executing it. */
-    followed: lock.driver && lock.run,
-    run: await describeLockingRun(ctx, lock, listedRun),
+    activeRunName: lockHolder.driver && lockHolder.run,
+    run: await describeLockingRun(ctx, lockHolder, listedRun),
     /** The nodes that the run is working on, if its journal is on this host. */
     agents: lanes.flatMap(([node, { is }]) => (is === 'under-way' ? [node] : [])),
   }
@@ -63,12 +63,12 @@ async function describeLockingRun(ctx: ClusterContext, lock: LockHolderInfo, lis
         suggestion => String(suggestion) !== String(runningStepsSuggestion),
       )
     const mayHaveStopped = listNodesThatRunMayHaveStopped(listed.state)
-    return { says, next: listSuggestions(false), paused: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
+    return { says, next: listSuggestions(false), pausedRun: { mayHaveStopped, nextAfterCause: listSuggestions(true) } }
   }
   const says = `${runText} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
   if (lock.cluster !== ctx.file.cluster.id) return { says, next: suggestForOtherClusterLock(lock) }
-  const goodBackup = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
-  const next = suggestForLock(lock, undefined, getWorkstationInfo(clusterName, lock.run), goodBackup)
-  const paused = { mayHaveStopped: 'all', nextAfterCause: next } as const
-  return { says: goodBackup === undefined ? says : `${says} The last backup before it is ${goodBackup}.`, next, paused }
+  const backupId = isDestructiveRestore(restores) ? await findLastBackupBefore(ctx, since) : undefined
+  const next = suggestForLock(lock, undefined, getWorkstationInfo(clusterName, lock.run), backupId)
+  const pausedRun = { mayHaveStopped: 'all', nextAfterCause: next } as const
+  return { says: backupId === undefined ? says : `${says} The last backup before it is ${backupId}.`, next, pausedRun }
 }

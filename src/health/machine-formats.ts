@@ -6,7 +6,7 @@ import type { HealthCheckResult } from './health-check.ts'
 
 export function formatChecksAsPrometheus(
   cluster: { readonly name: string; readonly id: string },
-  checks: readonly HealthCheckResult[],
+  checkResults: readonly HealthCheckResult[],
   gauges: readonly PrometheusMetric[],
 ): string {
   const clusterLabels = { cluster: cluster.name, cluster_id: cluster.id }
@@ -14,7 +14,7 @@ export function formatChecksAsPrometheus(
     {
       name: 'dcosctl_check_healthy',
       help: '1 if the check passed.',
-      samples: checks.map(({ id, severity, healthy }) => ({
+      samples: checkResults.map(({ id, severity, healthy }) => ({
         value: Number(healthy),
         labels: { ...clusterLabels, check: id, severity },
       })),
@@ -22,7 +22,7 @@ export function formatChecksAsPrometheus(
     {
       name: 'dcosctl_check_unknown',
       help: '1 if the check got no answer: nothing may be wrong.',
-      samples: checks.map(({ id, severity, unknown }) => ({
+      samples: checkResults.map(({ id, severity, unknown }) => ({
         value: Number(unknown === true),
         labels: { ...clusterLabels, check: id, severity },
       })),
@@ -32,9 +32,9 @@ export function formatChecksAsPrometheus(
 }
 
 /** Returns JUnit XML. Findings below severity `failOn` appear as skipped, so they don't fail a pipeline. */
-export function formatChecksAsJunit(cluster: string, checks: readonly HealthCheckResult[], failOn: Severity): string {
+export function formatChecksAsJunit(cluster: string, results: readonly HealthCheckResult[], failOn: Severity): string {
   const isFailure = ({ healthy, severity }: HealthCheckResult) => !healthy && isSeverityAtLeast(severity, failOn)
-  const testCaseElements = checks.map(check => {
+  const testCaseElements = results.map(check => {
     const { id, category, healthy, severity, unknown, saw, wanted, remedy, seconds } = check
     const testCaseOpening = `  <testcase classname="${escapeXml(`${cluster}.${category}`)}" name="${escapeXml(id)}" time="${seconds}"`
     if (healthy) return `${testCaseOpening}/>`
@@ -43,9 +43,9 @@ export function formatChecksAsJunit(cluster: string, checks: readonly HealthChec
     const message = [`${unknown ? 'unknown' : severity}: ${saw} (wanted: ${wanted})`, remedy ?? []].flat().join('; ')
     return `${testCaseOpening}>\n    <${outcomeTag}${typeAttribute} message="${escapeXml(message)}"/>\n  </testcase>`
   })
-  const failureCount = checks.filter(isFailure).length
-  const skippedCount = checks.filter(({ healthy }) => !healthy).length - failureCount
-  const countAttributes = `tests="${checks.length}" failures="${failureCount}" errors="0" skipped="${skippedCount}"`
+  const failureCount = results.filter(isFailure).length
+  const skippedCount = results.filter(({ healthy }) => !healthy).length - failureCount
+  const countAttributes = `tests="${results.length}" failures="${failureCount}" errors="0" skipped="${skippedCount}"`
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuite name="dcosctl check" ${countAttributes}>`,

@@ -10,7 +10,7 @@ const parseCount = (rawValue: number | string | undefined): number => {
 }
 
 export async function takeMetricsReading(cluster: HealthCheckDataSource): Promise<MetricsReading> {
-  const [mesos, zookeeper, hosts] = await Promise.all([cluster.mesos(), cluster.zookeeper(), cluster.masterHosts()])
+  const [mesos, zkAnswers, hosts] = await Promise.all([cluster.mesos(), cluster.zookeeper(), cluster.masterHosts()])
   const leaderReadings = mesos.flatMap(mesosAnswer => {
     if (!('value' in mesosAnswer) || mesosAnswer.value['master/elected'] !== 1) return []
     const readMetric = (metricName: string) => parseCount(mesosAnswer.value[`master/${metricName}`])
@@ -25,15 +25,15 @@ export async function takeMetricsReading(cluster: HealthCheckDataSource): Promis
       away: readMetric('slaves_disconnected') + readMetric('slaves_unreachable'),
     }
   })
-  const zookeeperReadings = zookeeper.flatMap(zookeeperAnswer => {
+  const zookeeperReadings = zkAnswers.flatMap(zookeeperAnswer => {
     const readMetric = (name: string) => ('value' in zookeeperAnswer ? parseCount(zookeeperAnswer.value.get(name)) : 0)
     const znodes = readMetric('zk_znode_count')
-    const clients = readMetric('zk_num_alive_connections')
+    const clientCount = readMetric('zk_num_alive_connections')
     const watches = readMetric('zk_watch_count')
-    return znodes > 0 ? [{ znodes, bytes: readMetric('zk_approximate_data_size'), clients, watches }] : []
+    return znodes > 0 ? [{ znodes, bytes: readMetric('zk_approximate_data_size'), clients: clientCount, watches }] : []
   })
   const [largestTree] = zookeeperReadings.toSorted((a, b) => b.znodes - a.znodes)
-  const sum = (metric: 'clients' | 'watches') => zookeeperReadings.reduce((total, size) => total + size[metric], 0)
+  const sumOf = (metric: 'clients' | 'watches') => zookeeperReadings.reduce((total, size) => total + size[metric], 0)
   const unitStarts = hosts.flatMap(answer =>
     'value' in answer
       ? Object.entries(answer.value.starts).map(([unit, startInfo]) => [`${answer.node} ${unit}`, startInfo] as const)
@@ -42,7 +42,7 @@ export async function takeMetricsReading(cluster: HealthCheckDataSource): Promis
   return {
     at: new Date(cluster.now).toISOString(),
     leader: leaderReadings[0],
-    zookeeper: largestTree && { ...largestTree, clients: sum('clients'), watches: sum('watches') },
+    zookeeper: largestTree && { ...largestTree, clients: sumOf('clients'), watches: sumOf('watches') },
     starts: Object.fromEntries(unitStarts),
   }
 }
@@ -102,8 +102,8 @@ export function countServiceRestarts(readings: readonly MetricsReading[]): Reado
       const previousStart = startByUnit.get(masterAndUnit)
       startByUnit.set(masterAndUnit, startInfo)
       if (!previousStart || previousStart.last === startInfo.last) continue
-      const newRestarts = (startInfo.restarts ?? 0) - (previousStart.restarts ?? 0)
-      restartsByUnit.set(masterAndUnit, (restartsByUnit.get(masterAndUnit) ?? 0) + Math.max(1, newRestarts))
+      const newRestartCount = (startInfo.restarts ?? 0) - (previousStart.restarts ?? 0)
+      restartsByUnit.set(masterAndUnit, (restartsByUnit.get(masterAndUnit) ?? 0) + Math.max(1, newRestartCount))
     }
   }
   return restartsByUnit

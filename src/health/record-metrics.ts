@@ -27,8 +27,8 @@ export async function recordMetricsAndFreeSpace(
 ): Promise<void> {
   const dataSource = createHealthCheckDataSource(ctx, AbortSignal.timeout(timeoutMs), { past: [], periodSeconds: 0 })
   const knownNodes = [...ctx.nodes.keys()]
-  const [reading, agentNames] = await Promise.all([takeMetricsReading(dataSource), listConnectedAgents(ctx)])
-  await metricsHistoryFile.record(environment, ctx.file.cluster.name, reading)
+  const [metricsReading, agentNames] = await Promise.all([takeMetricsReading(dataSource), listConnectedAgents(ctx)])
+  await metricsHistoryFile.record(environment, ctx.file.cluster.name, metricsReading)
   await recordFreeSpace(ctx, [...new Set([...knownNodes, ...agentNames])], environment)
 }
 

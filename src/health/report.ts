@@ -20,8 +20,8 @@ import type { DiagnosedCause } from './cluster-status.ts'
 import { listNodesWithoutLogin } from './format-status.ts'
 import type { HealthCheck, HealthCheckResult } from './health-check.ts'
 
-export function formatCheckTable(checks: readonly HealthCheckResult[], useColours: boolean): string {
-  const rows = checks.flatMap(check => {
+export function formatCheckTable(checkResults: readonly HealthCheckResult[], useColours: boolean): string {
+  const rows = checkResults.flatMap(check => {
     const { id, healthy, saw, wanted, cause } = check
     if (healthy) return [[colourize.green('healthy', useColours), id, saw]]
     return [
@@ -46,16 +46,16 @@ export function formatFailedChecksPage(
   failOn: Severity,
   useColours: boolean,
 ): string {
-  const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
-  const mergedFailures = [...Map.groupBy(wrong, ({ saw }) => saw).values()].flatMap(([first, ...duplicates]) =>
-    first
-      ? [{ ...first, saw: [first.saw, duplicates.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
+  const failed = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => compareWorstFirst(a.severity, b.severity))
+  const mergedFailures = [...Map.groupBy(failed, ({ saw }) => saw).values()].flatMap(([check, ...sameFindings]) =>
+    check
+      ? [{ ...check, saw: [check.saw, sameFindings.map(({ id }) => id).join(', ')].filter(Boolean).join('; also ') }]
       : [],
   )
   return [
     ...(mergedFailures.length > 0 ? [formatCheckTable(mergedFailures, useColours), ''] : []),
     ...formatAdviceForNonFatalFindings(mergedFailures, failOn, 'What to do about the others:'),
-    suggest`${checks.length - wrong.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
+    suggest`${checks.length - failed.length} of ${checks.length} checks passed. Why one matters:  dcosctl check --explain CHECK`,
   ].join('\n')
 }
 
@@ -64,11 +64,11 @@ const getSuggestions = ({ remedy, next }: HealthCheckResult): readonly Suggestio
 
 /** Returns suggestions for findings that don't fail the command, or nothing if there are none. */
 export function formatAdviceForNonFatalFindings(
-  checks: readonly HealthCheckResult[],
+  checkResults: readonly HealthCheckResult[],
   failOn: Severity,
   heading: string,
 ): readonly string[] {
-  const suggestions = checks.flatMap(check =>
+  const suggestions = checkResults.flatMap(check =>
     isSeverityAtLeast(check.severity, failOn)
       ? []
       : getSuggestions(check).map(suggestion => prefixSuggestion(`${check.id}: `, suggestion)),
@@ -81,8 +81,8 @@ export function failedChecksError(
   clusterName: string,
   checkResults: readonly HealthCheckResult[],
   failOn: Severity,
-  suggestions: readonly Suggestion[] = [],
-  reason?: string,
+  extraSuggestions: readonly Suggestion[] = [],
+  commonReason?: string,
   causes: readonly DiagnosedCause[] = [],
 ): DcosctlError | undefined {
   const failedChecks = checkResults.filter(({ healthy, severity }) => !healthy && isSeverityAtLeast(severity, failOn))
@@ -90,13 +90,13 @@ export function failedChecksError(
   if (failedChecks.length + fullDiskNodes.length === 0) return undefined
   const noLoginNodes = listNodesWithoutLogin(causes)
   // Collect the suggested fixes. The set may be empty: a check that timed out has no suggestion.
-  const remedies = uniqueSuggestions([
+  const fixes = uniqueSuggestions([
     ...listSuggestedCommandsForCauses(causes),
     ...failedChecks.flatMap(check => (check.cause ? [] : getSuggestions(check))),
   ])
   // Drop suggestions to run the checks that the user has just run.
   const checkCommands = [shell`dcosctl check`, ...checkResults.map(({ id }) => shell`dcosctl check ${id}`)]
-  const nextSteps = [...remedies.filter(suggestion => !suggestsCommand(suggestion, ...checkCommands)), ...suggestions]
+  const nextSteps = [...fixes.filter(suggestion => !suggestsCommand(suggestion, ...checkCommands)), ...extraSuggestions]
   return new DcosctlError('CHECK_FAILED', {
     what: [
       ...summarizeFailures(clusterName, failedChecks, checkResults.length),
@@ -104,7 +104,7 @@ export function failedChecksError(
         ? `There is no login on ${formatShortList(noLoginNodes)}.`
         : [],
       fullDiskNodes.length > 0 ? `A disk is full on ${formatShortList([...new Set(fullDiskNodes)])}.` : [],
-      reason ?? [],
+      commonReason ?? [],
     ].flat(),
     state: 'Nothing was changed: checks only read.',
     next: nextSteps.length > 0 ? nextSteps : [suggest`see the whole cluster:  dcosctl status`],
@@ -112,10 +112,10 @@ export function failedChecksError(
 }
 
 /** Summarizes the failures. Checks that got no answer are counted separately from failed ones. */
-function summarizeFailures(cluster: string, problems: readonly HealthCheckResult[], total: number): readonly string[] {
+function summarizeFailures(cluster: string, results: readonly HealthCheckResult[], total: number): readonly string[] {
   const joinCheckIds = (checks: readonly HealthCheckResult[]) => checks.map(({ id }) => id).join(', ')
-  const failed = problems.filter(({ unknown }) => !unknown)
-  const open = problems.filter(({ unknown }) => unknown)
+  const failed = results.filter(({ unknown }) => !unknown)
+  const open = results.filter(({ unknown }) => unknown)
   return [
     failed.length > 0 ? `${failed.length} of ${total} checks failed on ${cluster}: ${joinCheckIds(failed)}.` : [],
     open.length > 0 ? `${open.length} of ${total} checks got no answer from ${cluster}: ${joinCheckIds(open)}.` : [],

@@ -51,10 +51,10 @@ export function startStatusQuery(
   ctx: ClusterContext,
   now = new Date(),
 ): { fullStatus: Promise<ClusterStatus>; soFar(): Promise<ClusterStatus> } {
-  const cache = new QueryCache()
+  const queryCache = new QueryCache()
   return {
-    fullStatus: getClusterStatus(ctx, now, { ...fullDiagnosis, query: cache.startRound(now) }),
-    soFar: () => getClusterStatus(ctx, now, { checks: 'all', query: cache.peek }),
+    fullStatus: getClusterStatus(ctx, now, { ...fullDiagnosis, query: queryCache.startRound(now) }),
+    soFar: () => getClusterStatus(ctx, now, { checkMode: 'all', query: queryCache.peek }),
   }
 }
 

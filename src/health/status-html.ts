@@ -10,7 +10,7 @@ import type { StatusLayout } from './status-layout.ts'
 const reloadIntervalSeconds = 60
 
 export function renderStatusHtml(layout: StatusLayout, now: Date): string {
-  const { cluster, title, table, failures, sections, causes, next } = layout
+  const { cluster, title, table, queryFailures, sections, causes, next } = layout
   const problemsHtml = [
     ...formatCauseSentences(causes).map(causeSentence => html`<p class="bad"><b>${causeSentence}</b></p>`),
     ...listClues(causes).map(([clueHeading, clueLines]) => html`<p>${clueHeading}</p>${htmlList(clueLines)}`),
@@ -23,7 +23,7 @@ export function renderStatusHtml(layout: StatusLayout, now: Date): string {
 ${problemsHtml.length > 0 ? html`<div class="box bad">${problemsHtml}</div>` : html`<div class="box good"><b class="good">Everything is healthy.</b></div>`}
 <h2>${table.title}</h2>
 ${htmlTable(table.head, table.rows)}
-${failures.length > 0 ? html`<div class="box bad">${htmlList(failures)}</div>` : ''}
+${queryFailures.length > 0 ? html`<div class="box bad">${htmlList(queryFailures)}</div>` : ''}
 <h2>Cluster</h2>
 ${htmlDefinitionList(sections.filter(([, paragraphs]) => paragraphs.length > 0))}`,
     reloadIntervalSeconds,

@@ -29,7 +29,7 @@ export interface StatusLayout extends Pick<ClusterStatus, 'cluster' | 'causes' |
     readonly widths: readonly number[]
   }
   /** Why cells of the table have no value. */
-  readonly failures: readonly string[]
+  readonly queryFailures: readonly string[]
   /** A section without paragraphs is not shown. */
   readonly sections: readonly Section[]
 }
@@ -42,8 +42,8 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
     isLockedOut && 'trouble' in queryResult ? { ...queryResult, trouble: 'no master can be asked' } : queryResult
   const agentsResult = shortenError(status.agents)
   const appsResult = shortenError(status.apps)
-  const lock = shortenError(status.lock)
-  const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
+  const lockResult = shortenError(status.lock)
+  const masterRows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
     name,
     address,
     formatCell(version),
@@ -51,20 +51,20 @@ export function buildClusterStatusLayout(status: ClusterStatus, now: Date): Stat
     formatCell(labelRole(mesos)),
     formatCellWithoutStaleValue(labelRole(marathon)),
   ])
-  const head = ['master', 'address', 'DC/OS', 'ZooKeeper', 'Mesos', 'Marathon']
+  const columnHeadings = ['master', 'address', 'DC/OS', 'ZooKeeper', 'Mesos', 'Marathon']
   return {
     cluster,
     causes,
     next,
     title: `DC/OS cluster ${cluster.name}`,
-    table: { title: 'Masters', head, rows, widths: [10, 16, 9, 11, 20] },
-    failures: formatMasterQueryFailures(masters, now, causes),
+    table: { title: 'Masters', head: columnHeadings, rows: masterRows, widths: [10, 16, 9, 11, 20] },
+    queryFailures: formatMasterQueryFailures(masters, now, causes),
     sections: [
       ['Quorum', formatQuorumStatus(masters)],
       ['Mesos', lostLogs.length > 0 ? [describeLostReplicatedLogs(lostLogs)] : []],
       ['Agents', formatQueryResult(agentsResult, formatAgentsSummary, now)],
       ['Apps', formatQueryResult(appsResult, formatAppsSummary, now)],
-      ...listSharedSections({ ...status, lock }, [], now),
+      ...listSharedSections({ ...status, lock: lockResult }, [], now),
     ],
   }
 }
@@ -84,7 +84,7 @@ export function buildEnsembleStatusLayout(status: EnsembleStatus, now: Date): St
     next,
     title: `ZooKeeper ensemble ${cluster.name}`,
     table: { title: 'Members', head: ['member', 'address', 'state', 'version', 'zxid'], rows, widths: [16, 16, 11, 8] },
-    failures: members.flatMap(({ name, server }) =>
+    queryFailures: members.flatMap(({ name, server }) =>
       'value' in server || noLoginNodes.includes(name) ? [] : [withoutLineBreaks(server.trouble)],
     ),
     sections: listSharedSections(status, storeProblems, now),
@@ -106,8 +106,10 @@ function listSharedSections(
   ]
 }
 
-const formatCell = (value: QueryResult<string>): string =>
-  'value' in value || value.isDown || !value.last ? formatCellWithoutStaleValue(value) : `${value.last.value} ?`
+const formatCell = (queryResult: QueryResult<string>): string =>
+  'value' in queryResult || queryResult.isDown || !queryResult.last
+    ? formatCellWithoutStaleValue(queryResult)
+    : `${queryResult.last.value} ?`
 
 const formatCellWithoutStaleValue = (queryResult: QueryResult<string>): string =>
   'value' in queryResult ? queryResult.value : queryResult.isDown ? 'down' : '?'

@@ -27,7 +27,7 @@ export const formatStatusLayout = (layout: StatusLayout): string =>
  * Returns the page as blocks, wrapped at `defaultWrapColumns`: problems and suggestions first, then the heading and the rest.
  */
 export function buildStatusBlocks(
-  { causes, next, table, failures, sections }: StatusLayout,
+  { causes, next, table, queryFailures, sections }: StatusLayout,
   headingLines: readonly string[] = [],
 ): readonly StatusPageBlock[] {
   // A paused run takes several lines, and after clues they would push the suggestions out of sight.
@@ -38,7 +38,7 @@ export function buildStatusBlocks(
     shrinkableBlock(formatCauseLines(causes.filter(goesBelowSuggestions))),
     fixedBlock([...(causes.length + next.length > 0 ? [''] : []), ...headingLines]),
     fixedBlock(formatTable(table.head, table.rows, table.widths, false).split('\n')),
-    shrinkableBlock(failures.map(failureText => `  ${failureText}`)),
+    shrinkableBlock(queryFailures.map(failureText => `  ${failureText}`)),
     fixedBlock(['']),
     ...sections.map(([sectionName, paragraphs]) => shrinkableBlock(formatLabeledParagraph(sectionName, paragraphs))),
   ]
@@ -59,16 +59,16 @@ const suggestionBlocks = (suggestions: readonly Suggestion[]): readonly StatusPa
   suggestions.length > 0 ? [fixedBlock(['Try this:']), { lines: formatBulletPoints(suggestions), minLines: 2 }] : []
 
 /** Fits the page into `height` lines by cutting the ends off the longest blocks. */
-export function fitBlocksToHeight(blocks: readonly StatusPageBlock[], height: number): readonly string[] {
+export function fitBlocksToHeight(blocks: readonly StatusPageBlock[], maxLineCount: number): readonly string[] {
   const fittedBlocks = blocks.map(({ lines, minLines }) => ({ lines: [...lines], minLines }))
-  let excessLineCount = fittedBlocks.reduce((sum, { lines }) => sum + lines.length, 0) - height
+  let excessLineCount = fittedBlocks.reduce((sum, { lines }) => sum + lines.length, 0) - maxLineCount
   for (; excessLineCount > 0; excessLineCount--) {
     const [longestBlock] = fittedBlocks.filter(({ lines, minLines }) => lines.length > minLines).toSorted(byLength)
     if (!longestBlock) break
     longestBlock.lines.pop()
     longestBlock.lines.push(addEllipsis(longestBlock.lines.pop() ?? ''))
   }
-  return fittedBlocks.flatMap(({ lines }) => lines).slice(0, height)
+  return fittedBlocks.flatMap(({ lines }) => lines).slice(0, maxLineCount)
 }
 
 const byLength = (a: StatusPageBlock, b: StatusPageBlock): number => b.lines.length - a.lines.length

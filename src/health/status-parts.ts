@@ -24,16 +24,16 @@ import { findStuckDeployments } from './stuck-deployments.ts'
 export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSummary> {
   const agents = await discoverAgents(ctx)
   const sortedAgents = agents.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const listNamesWith = (wantedStanding: AgentStatus) =>
-    sortedAgents.flatMap(({ name, standing }) => (standing === wantedStanding ? [name] : []))
+  const listNamesWith = (wantedStatus: AgentStatus) =>
+    sortedAgents.flatMap(({ name, standing }) => (standing === wantedStatus ? [name] : []))
   const agentListing = await fetchAgents(ctx)
-  const unreachable = agentListing.unreachable > 0 ? await findUnreachableAgents(ctx) : []
+  const unreachableAgents = agentListing.unreachable > 0 ? await findUnreachableAgents(ctx) : []
   const registeredNames = agents.map(({ name }) => name)
   const absentNames = listUnregisteredAgents(ctx, registeredNames)
   const maintenanceMachines = absentNames.length > 0 ? await findAgentsInMaintenance(ctx) : []
   const inMaintenance = absentNames.filter(absentName => maintenanceMachines.some(({ node }) => node === absentName))
   const unlistedNames = absentNames.filter(absentName => !inMaintenance.includes(absentName))
-  const refusals = await findRefusedAgents(ctx, [...listNamesWith('not active'), ...unlistedNames])
+  const refusedAgents = await findRefusedAgents(ctx, [...listNamesWith('not active'), ...unlistedNames])
   // Skip inactive agents without a version: they are already reported as inactive.
   const countedAgents = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
   const agentsByVersion = Map.groupBy(countedAgents, ({ version }) => version ?? 'unknown')
@@ -41,22 +41,22 @@ export async function getAgentsSummary(ctx: ClusterContext): Promise<AgentsSumma
   return {
     active: listNamesWith('active').length,
     inactive: listNamesWith('not active'),
-    missing: unlistedNames.filter(name => !unreachable.some(({ host }) => 'node' in host && host.node === name)),
+    missing: unlistedNames.filter(name => !unreachableAgents.some(({ host }) => 'node' in host && host.node === name)),
     twice: listNamesWith('not active').filter(inactiveName => activeNames.has(inactiveName)),
     inMaintenance,
-    unreachable,
-    refused: refusals.map(({ why }) => why),
-    refusals,
+    unreachable: unreachableAgents,
+    refused: refusedAgents.map(({ why }) => why),
+    refusals: refusedAgents,
     deactivated: sortedAgents.filter(isAgentDeactivated).map(({ name, standing }) => ({ name, standing })),
-    mesos: Object.fromEntries([...agentsByVersion].map(([mesosVersion, group]) => [mesosVersion, group.length])),
+    mesos: Object.fromEntries([...agentsByVersion].map(([mesosVersion, agents]) => [mesosVersion, agents.length])),
     used: agentListing.used,
   }
 }
 
 export async function getAppsSummary(ctx: ClusterContext): Promise<AppsSummary> {
   const [appStatuses, runningDeployments] = await queryNodesUntilOneAnswers(listMasterNames(ctx), master => {
-    const marathon = createNodeServiceHttpClient(ctx, master, 'marathon')
-    return Promise.all([fetchAppStatuses(marathon), fetchDeployments(marathon)])
+    const marathonClient = createNodeServiceHttpClient(ctx, master, 'marathon')
+    return Promise.all([fetchAppStatuses(marathonClient), fetchDeployments(marathonClient)])
   })
   const unhealthyApps = appStatuses.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
   const podCount = appStatuses.filter(({ isPod }) => isPod).length

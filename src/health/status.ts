@@ -41,25 +41,23 @@ export async function getClusterStatus(
 ): Promise<ClusterStatus> {
   enableLongerResponseCaching(ctx)
   const { cluster, schedule, store } = ctx.file
-  const marathonLeader = query('leader of Marathon', () => fetchMarathonLeaderAddress(ctx)).then(
-    getQueryValueIfAnswered,
-  )
-  const pendingMasterRows = Promise.all(ctx.file.masters.map(master => queryMaster(ctx, query, master, marathonLeader)))
+  const leaderAddress = query('leader of Marathon', () => fetchMarathonLeaderAddress(ctx)).then(getQueryValueIfAnswered)
+  const pendingMasterRows = Promise.all(ctx.file.masters.map(master => queryMaster(ctx, query, master, leaderAddress)))
   const masterVersions = pendingMasterRows.then(masterRows =>
     [...new Set(masterRows.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))]
       .filter(isKnown)
       .toSorted(),
   )
   // A page that stays open reuses its evidence, and would lack it when a service fails.
-  const areServicesHealthy = options.checks === 'all' && pendingMasterRows.then(areMastersHealthy)
+  const areServicesHealthy = options.checkMode === 'all' && pendingMasterRows.then(areMastersHealthy)
   const agentsPromise = query('agents', () => getAgentsSummary(ctx))
   const appsPromise = query('apps', () => getAppsSummary(ctx))
   const commonFacts = queryCommonFacts(ctx, query, masterVersions)
-  const diagnose = startChecksForDiagnosis(ctx, query, diagnoseCluster, options)
+  const completeDiagnosis = startChecksForDiagnosis(ctx, query, diagnoseCluster, options)
   const backupRecordPath = getLastBackupRecordPath(process.env, cluster.name)
   const facts = await awaitFields({
     ...commonFacts,
-    registered: query('frameworks', () => getFrameworksSummary(ctx, appsPromise)).then(getQueryValueIfAnswered),
+    frameworksSummary: query('frameworks', () => getFrameworksSummary(ctx, appsPromise)).then(getQueryValueIfAnswered),
     unhealthyEtcd: query('etcd', () => findMasterWithUnhealthyEtcd(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
     leftovers: queryLeftovers(ctx, query, commonFacts.lock),
     tree: query('tree', () => readLiveZnodeTreeSize(ctx), shortMaxAgeMs).then(getQueryValueIfAnswered),
@@ -73,31 +71,31 @@ export async function getClusterStatus(
       areServicesHealthy,
     ),
   })
-  const { registered, lostLogs = [], backup, stores, nightly, lock, compared, unhealthyEtcd } = facts
+  const { frameworksSummary, lostLogs = [], backup, stores, nightly, lock, compared, unhealthyEtcd } = facts
   const queryResults = {
     cluster,
     masters: await pendingMasterRows,
     lostLogs,
     agents: await agentsPromise,
-    apps: registered?.apps ?? (await appsPromise),
+    apps: frameworksSummary?.apps ?? (await appsPromise),
     backup,
     stores,
     nightly,
     lock: mapQueryResult(lock, lockHolder => lockHolder?.says ?? null),
   }
-  const { run, followed } = getQueryValueIfAnswered(lock) ?? {}
-  const diagnosis = await diagnose({
+  const { run, activeRunName } = getQueryValueIfAnswered(lock) ?? {}
+  const diagnosis = await completeDiagnosis({
     ...queryResults,
     ...facts.evidence,
     ...facts.leftovers,
     ...facts.tree,
-    frameworks: registered?.frameworks,
-    unhealthyEtcd,
-    comparison: compared,
+    frameworks: frameworksSummary?.frameworks,
+    unhealthyEtcdNode: unhealthyEtcd,
+    memberComparison: compared,
     lastTry: facts.lastTry?.ended,
     run,
-    activeRun: followed,
-    localHost: { host: hostname(), cron: schedule.cron, hasStore: store !== undefined },
+    activeRunName,
+    localHost: { hostName: hostname(), backupCron: schedule.cron, hasBackupStore: store !== undefined },
     now,
   })
   return { ...queryResults, ...diagnosis, next: listSuggestedCommandsForCauses(diagnosis.causes) }
@@ -111,14 +109,14 @@ async function queryLeftovers(
 ): Promise<Pick<ClusterEvidence, 'steps' | 'behind'>> {
   const findAgentLeftovers = async () =>
     findRunningStepsAndOutdatedAgents(ctx, getQueryValueIfAnswered(await lockPromise)?.agents ?? [])
-  const [agentResult, ...masterResults] = await Promise.all([
+  const [agentLeftovers, ...masterStepResults] = await Promise.all([
     queryFact('leftovers', findAgentLeftovers, longMaxAgeMs),
     ...listMasterNames(ctx).map(masterName =>
       queryFact(`steps ${masterName}`, () => findRunningStepsOnMaster(ctx, masterName), shortMaxAgeMs),
     ),
   ])
-  const { steps = [], behind } = getQueryValueIfAnswered(agentResult) ?? {}
-  return { steps: [...masterResults.flatMap(answer => getQueryValueIfAnswered(answer) ?? []), ...steps], behind }
+  const { steps = [], behind } = getQueryValueIfAnswered(agentLeftovers) ?? {}
+  return { steps: [...masterStepResults.flatMap(answer => getQueryValueIfAnswered(answer) ?? []), ...steps], behind }
 }
 
 /** Inspects the masters, and the agents that look suspicious. */
@@ -129,17 +127,17 @@ async function queryEvidence(
   apps: Promise<AppsSummary | undefined>,
   areServicesHealthy: Promise<boolean> | false,
 ): Promise<Pick<ClusterEvidence, 'nodes' | 'taskFailures'>> {
-  const failures = queryFact('task failures', async () => collectTaskFailures(ctx, await apps), shortMaxAgeMs).then(
+  const taskFailures = queryFact('task failures', async () => collectTaskFailures(ctx, await apps), shortMaxAgeMs).then(
     getQueryValueIfAnswered,
   )
-  const inspectAgents = async () => collectAgentEvidence(ctx, await agentsPromise, await apps, await failures)
+  const inspectAgents = async () => collectAgentEvidence(ctx, await agentsPromise, await apps, await taskFailures)
   const inspectMaster = (masterName: NodeName) =>
     queryFact(`evidence ${masterName}`, () => collectNodeEvidence(ctx, masterName, areServicesHealthy), shortMaxAgeMs)
   const [agentEvidence = [], ...masterEvidence] = await Promise.all([
     queryFact('agent evidence', inspectAgents, longMaxAgeMs).then(getQueryValueIfAnswered),
     ...listMasterNames(ctx).map(async masterName => [masterName, await inspectMaster(masterName)] as const),
   ])
-  return { nodes: new Map([...masterEvidence, ...agentEvidence]), taskFailures: await failures }
+  return { nodes: new Map([...masterEvidence, ...agentEvidence]), taskFailures: await taskFailures }
 }
 
 const unknownVersion = 'unknown'
@@ -150,22 +148,22 @@ async function queryMaster(
   { name, address }: Pick<MasterStatusRow, 'name' | 'address'>,
   marathonLeaderAddress: Promise<string | undefined>,
 ): Promise<MasterStatusRow> {
-  const [version, zookeeper, mesosResult, marathonPing] = await Promise.all([
+  const [versionResult, zookeeperResult, mesosResult, marathonPing] = await Promise.all([
     query(`version ${name}`, async () => (await fetchNodeStatus(ctx, name)).version ?? unknownVersion, shortMaxAgeMs),
     query(`zookeeper ${name}`, async () => (await fetchZookeeperStateEvenIfReadOnly(ctx, name)).mode),
     query(`mesos ${name}`, () => getMasterHealth(ctx, name)),
     query(`marathon ${name}`, () => pingMarathonOnNode(ctx, name)),
   ])
-  const leadsMarathon = (await marathonLeaderAddress) === address
+  const isMarathonLeader = (await marathonLeaderAddress) === address
   const mesosState = getQueryValueIfAnswered(mesosResult)?.standing
   return {
     name,
     address,
-    version,
-    leads: listServicesLedByMaster(getQueryValueIfAnswered(zookeeper), mesosState, leadsMarathon),
-    zookeeper,
+    version: versionResult,
+    leads: listServicesLedByMaster(getQueryValueIfAnswered(zookeeperResult), mesosState, isMarathonLeader),
+    zookeeper: zookeeperResult,
     mesos: mapQueryResult(mesosResult, mesosHealth => getMesosMasterState(mesosHealth, ctx.file.masters.length)),
-    marathon: mapQueryResult(marathonPing, () => (leadsMarathon ? 'leading' : 'standby')),
+    marathon: mapQueryResult(marathonPing, () => (isMarathonLeader ? 'leading' : 'standby')),
   }
 }
 

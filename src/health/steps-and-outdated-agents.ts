@@ -53,7 +53,7 @@ export async function findRunningStepsAndOutdatedAgents(
   ctx: ClusterContext,
   inRun: readonly NodeName[],
 ): Promise<RunningStepsAndOutdatedAgents> {
-  const [listedAgents, watched, leaderVersion] = await Promise.all([
+  const [listedAgents, flagged, leaderMesosVersion] = await Promise.all([
     discoverAgents(ctx),
     readAgentsNeedingAttention(ctx),
     getMesosLeaderClient(ctx).then(fetchMesosVersion),
@@ -61,9 +61,9 @@ export async function findRunningStepsAndOutdatedAgents(
   const liveAgents = listedAgents.filter(({ standing }) => standing !== 'not active')
   const known = new Set(listedAgents.map(({ name }) => name))
   const mismatched = liveAgents.flatMap(({ name, version }) =>
-    version !== undefined && version !== leaderVersion ? [name] : [],
+    version !== undefined && version !== leaderMesosVersion ? [name] : [],
   )
-  const chosen = [...new Set([...inRun, ...watched, ...mismatched])].filter(name => known.has(name)).slice(0, maxAgents)
+  const chosen = [...new Set([...inRun, ...flagged, ...mismatched])].filter(name => known.has(name)).slice(0, maxAgents)
   if (chosen.length === 0) return { steps: [], behind: [] }
   const [agentStatuses, masters] = await Promise.all([queryNodes(ctx, chosen), queryNodes(ctx, listMasterNames(ctx))])
   return { steps: await findStepsOn(ctx, agentStatuses), behind: findOutdatedAgents(agentStatuses, masters) }
@@ -79,6 +79,6 @@ function findOutdatedAgents(
   const masterVersion = masterStatus?.version
   if (masterVersion === undefined || !masterStatuses.every(matchesFirstMaster)) return []
   return agentStatuses
-    .filter(agent => !matchesFirstMaster(agent) && !agent.status.brokenSwap)
+    .filter(agentStatus => !matchesFirstMaster(agentStatus) && !agentStatus.status.brokenSwap)
     .map(({ node, status }) => ({ node, version: status.version ?? 'an unknown version', ofMasters: masterVersion }))
 }

@@ -18,7 +18,7 @@ interface HealthStrategy {
   /** Records the numbers that `check --since` and `disk` compare with. */
   recordMetrics(ctx: ClusterContext, environment: StateFolderEnvironment): Promise<void>
   /** Returns gauges for Prometheus, which are filled when the checks run with the returned history. */
-  withGauges(history: CheckHistory): Promise<ReturnType<typeof addPrometheusGaugeCollection>>
+  withGauges(checkHistory: CheckHistory): Promise<ReturnType<typeof addPrometheusGaugeCollection>>
   /** Returns advice and a common reason for failures that no cause explains. */
   explainFailures(
     ctx: ClusterContext,

@@ -21,11 +21,11 @@ export async function findStuckDeployments(
   ctx: ClusterContext,
   deployments: readonly MarathonDeployment[],
 ): Promise<readonly StuckDeployment[]> {
-  const limitMs = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
-  const overdueDeployments = deployments.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limitMs)
+  const maxAgeMs = (ctx.file.checks.limits[stuckDeploymentLimit.id] ?? stuckDeploymentLimit.usual) * 60_000
+  const overdueDeployments = deployments.filter(({ version }) => Date.now() - Date.parse(version ?? '') > maxAgeMs)
   const [oldestStartTime] = overdueDeployments.flatMap(({ version }) => version ?? []).toSorted()
   if (oldestStartTime === undefined) return []
-  const [waitReasons, lastGoodBackup] = await Promise.all([
+  const [waitingDeployments, lastGoodBackup] = await Promise.all([
     findMarathonLeader(ctx).then(
       ({ marathon }) => findWaitingDeployments(marathon, overdueDeployments),
       () => [],
@@ -36,7 +36,7 @@ export async function findStuckDeployments(
     id,
     since,
     apps: [...affectedApps, ...affectedPods],
-    why: waitReasons.find(waitingDeployment => waitingDeployment.id === id)?.reason,
+    why: waitingDeployments.find(waitingDeployment => waitingDeployment.id === id)?.waitReason,
     lastGoodBackup,
   }))
 }

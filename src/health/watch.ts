@@ -19,11 +19,11 @@ import { getHealthStrategyForClusterKind } from './strategy.ts'
  * Returns the refresh interval in seconds.
  * @throws DcosctlError USAGE
  */
-export function parseWatchIntervalSeconds(outputStream: { readonly isTTY?: boolean }, text: string): number {
+export function parseWatchIntervalSeconds(outputStream: { readonly isTTY?: boolean }, everyFlagValue: string): number {
   if (!outputStream.isTTY) throw usageError('--watch needs a terminal.', suggest`print the page once:  dcosctl status`)
-  const intervalSeconds = parseDurationFlag('every', text)
+  const intervalSeconds = parseDurationFlag('every', everyFlagValue)
   if (intervalSeconds < 1)
-    throw usageError(`--every ${text} is too often.`, suggest`ask once a second at most:  --every 1s`)
+    throw usageError(`--every ${everyFlagValue} is too often.`, suggest`ask once a second at most:  --every 1s`)
   return intervalSeconds
 }
 
@@ -37,9 +37,9 @@ export async function watchStatus(
   const stopSignal = AbortSignal.any([interruptSignal, watchForWriteFailure(terminal)])
   const intervalMs = intervalSeconds * 1000
   const { collect } = await getHealthStrategyForClusterKind(ctx).loadStatusCollector()
-  const cache = new QueryCache()
+  const queryCache = new QueryCache()
   const collectStatus = (now: Date) =>
-    collect(ctx, now, { checks: 'repeated', findsChanges: true, query: cache.startRound(now, intervalMs) })
+    collect(ctx, now, { checkMode: 'repeated', findsChanges: true, query: queryCache.startRound(now, intervalMs) })
   const screen = openFullScreenDisplay(terminal)
   let lastStatus: CollectedStatus | undefined
 
@@ -50,9 +50,9 @@ export async function watchStatus(
     draw()
     while (!stopSignal.aborted) {
       const intervalPause = pause(intervalMs, undefined, { signal: stopSignal }).catch(() => undefined)
-      const status = (await awaitUnlessAborted(collectStatus(new Date()), stopSignal))?.value
-      if (!status) break
-      lastStatus = status
+      const collectedStatus = (await awaitUnlessAborted(collectStatus(new Date()), stopSignal))?.value
+      if (!collectedStatus) break
+      lastStatus = collectedStatus
       draw()
       await intervalPause
     }
@@ -71,8 +71,8 @@ function formatWatchPage(
   terminalHeight: number,
 ): readonly string[] {
   const clockText = `${now.toISOString().slice(11, 19)} UTC`
-  const hint = `every ${intervalSeconds} s, Ctrl-C to quit`
-  const headerLines = [`${clusterName}, ${clockText}`.padEnd(defaultWrapColumns - hint.length) + hint, '']
+  const refreshText = `every ${intervalSeconds} s, Ctrl-C to quit`
+  const headerLines = [`${clusterName}, ${clockText}`.padEnd(defaultWrapColumns - refreshText.length) + refreshText, '']
   return [
     ...headerLines,
     ...(status

@@ -39,23 +39,23 @@ const lossThreshold = { share: 0.3, minCount: 100 }
  */
 export function describeZnodeLoss(
   liveSize: ZnodeTreeSize,
-  backedUp: BackedUpZnodeTreeSize | null | undefined,
+  backupSize: BackedUpZnodeTreeSize | null | undefined,
 ): readonly CauseFoundByRule[] {
-  if (liveSize.znodes === undefined || backedUp?.znodes === undefined) return []
+  if (liveSize.znodes === undefined || backupSize?.znodes === undefined) return []
   const hasLostMany =
-    backedUp.znodes - liveSize.znodes >= Math.max(lossThreshold.minCount, backedUp.znodes * lossThreshold.share)
+    backupSize.znodes - liveSize.znodes >= Math.max(lossThreshold.minCount, backupSize.znodes * lossThreshold.share)
   const isZxidLower =
-    liveSize.zxid !== undefined && backedUp.zxid !== undefined && BigInt(liveSize.zxid) < BigInt(backedUp.zxid)
-  if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(liveSize.znodes, backedUp.znodes))) return []
-  const countsText = `ZooKeeper has ${liveSize.znodes} znodes; at ${formatUtcMinute(backedUp.finished)} it had ${backedUp.znodes}.`
-  const zxidText = ` Its zxid is lower than in backup ${backedUp.backup} (${liveSize.zxid}, was ${backedUp.zxid}): it may have come back empty.`
+    liveSize.zxid !== undefined && backupSize.zxid !== undefined && BigInt(liveSize.zxid) < BigInt(backupSize.zxid)
+  if (!hasLostMany && !(isZxidLower && exceedsShrinkLimit(liveSize.znodes, backupSize.znodes))) return []
+  const countsText = `ZooKeeper has ${liveSize.znodes} znodes; at ${formatUtcMinute(backupSize.finished)} it had ${backupSize.znodes}.`
+  const zxidText = ` Its zxid is lower than in backup ${backupSize.backup} (${liveSize.zxid}, was ${backupSize.zxid}): it may have come back empty.`
   return [
     {
       says: isZxidLower ? countsText + zxidText : countsText,
       next: [
-        suggest`see what is missing:  dcosctl backup diff ${backedUp.backup}`,
+        suggest`see what is missing:  dcosctl backup diff ${backupSize.backup}`,
         ...(isZxidLower
-          ? [suggest`see what a restore would do:  dcosctl restore ${backedUp.backup} --only zookeeper --plan`]
+          ? [suggest`see what a restore would do:  dcosctl restore ${backupSize.backup} --only zookeeper --plan`]
           : []),
         suggest`or, if that is meant, take a backup:  dcosctl backup`,
       ],

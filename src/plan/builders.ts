@@ -11,14 +11,14 @@ export const step = (id: string, title: string, action: Action): Step<Action> =>
   action,
 })
 
-export const optionalStep = (baseStep: Step<Action>): Step<Action> => ({ ...baseStep, optional: true })
+export const optionalStep = (requiredStep: Step<Action>): Step<Action> => ({ ...requiredStep, optional: true })
 
-export const gate = (id: string, title: string, check: Check, timing: GateTiming): Gate<Check> => ({
+export const gate = (id: string, title: string, check: Check, gateTiming: GateTiming): Gate<Check> => ({
   kind: 'gate',
   id,
   title,
   check,
-  patience: timing,
+  patience: gateTiming,
 })
 
 /** Makes a gate impossible to override. `reason` is shown to an operator who tries. */
@@ -28,9 +28,9 @@ export const forbidOverride = (reason: string, baseGate: Gate<Check>): Gate<Chec
 })
 
 /** Prefixes a part's id, which makes a path such as `masters/m2/upgrade`. */
-const prefixId = <P extends LanePart<Action, Check>>(prefix: string, part: P): P => ({
+const prefixId = <P extends LanePart<Action, Check>>(idPrefix: string, part: P): P => ({
   ...part,
-  id: `${prefix}/${part.id}`,
+  id: `${idPrefix}/${part.id}`,
 })
 
 export const lane = (node: NodeName, parts: readonly (Step<Action> | Gate<Check>)[]): Lane<Action, Check> => ({

@@ -31,19 +31,19 @@ interface Sequence {
 }
 
 function sequenceOf(parts: readonly DcosPart[]): Sequence {
-  const work: Sequence['work'][number][] = []
-  const gates: Gate<Check>[][] = [[]]
+  const workItems: Sequence['work'][number][] = []
+  const gateGroups: Gate<Check>[][] = [[]]
   const addWorkItem = (workItem: Sequence['work'][number]) => {
-    work.push(workItem)
-    gates.push([])
+    workItems.push(workItem)
+    gateGroups.push([])
   }
   const flatParts = parts.flatMap(part => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]))
   for (const part of flatParts) {
-    if (part.kind === 'gate') gates.at(-1)?.push(part)
+    if (part.kind === 'gate') gateGroups.at(-1)?.push(part)
     else if (part.kind === 'step') addWorkItem({ id: part.id, action: part.action })
     else addWorkItem({ id: part.id, rolling: part })
   }
-  return { work, gates }
+  return { work: workItems, gates: gateGroups }
 }
 
 function sequenceDifferences(
@@ -52,18 +52,18 @@ function sequenceDifferences(
   freshParts: readonly DcosPart[],
 ): readonly string[] {
   const savedSequence = sequenceOf(savedParts)
-  const fresh = sequenceOf(freshParts)
+  const freshSeq = sequenceOf(freshParts)
   const listWorkIds = ({ work }: Sequence) =>
     work.map(({ id, ...workItem }) => ({ id, ...('action' in workItem && { do: workItem.action.do }) }))
-  if (savedSequence.work.length !== fresh.work.length) {
-    const stepDiffs = listDifferences(`${label}: steps`, listWorkIds(savedSequence), listWorkIds(fresh))
+  if (savedSequence.work.length !== freshSeq.work.length) {
+    const stepDiffs = listDifferences(`${label}: steps`, listWorkIds(savedSequence), listWorkIds(freshSeq))
     return stepDiffs.length > 0
       ? stepDiffs
-      : [`${label}: steps are ${savedSequence.work.length} in the plan, and would be ${fresh.work.length} now`]
+      : [`${label}: steps are ${savedSequence.work.length} in the plan, and would be ${freshSeq.work.length} now`]
   }
   return [
-    ...savedSequence.work.flatMap((savedItem, index) => workDifferences(savedItem, fresh.work[index])),
-    ...savedSequence.gates.flatMap((gates, i) => gates.flatMap(gate => gateDifferences(gate, fresh.gates[i] ?? []))),
+    ...savedSequence.work.flatMap((savedItem, index) => workDifferences(savedItem, freshSeq.work[index])),
+    ...savedSequence.gates.flatMap((gates, i) => gates.flatMap(gate => gateDifferences(gate, freshSeq.gates[i] ?? []))),
   ]
 }
 
@@ -119,28 +119,28 @@ const ignoredKeys: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 /**
  * Describes how two values differ, at any depth. Ignores keys that `oldValue` lacks: its release did not know them.
  */
-function differences(label: string, oldValue: unknown, newValue: unknown): readonly string[] {
-  if (Array.isArray(oldValue) && Array.isArray(newValue)) return listDifferences(label, oldValue, newValue)
-  if (isRecord(oldValue) && isRecord(newValue))
-    return Object.keys(oldValue)
+function differences(label: string, savedValue: unknown, newValue: unknown): readonly string[] {
+  if (Array.isArray(savedValue) && Array.isArray(newValue)) return listDifferences(label, savedValue, newValue)
+  if (isRecord(savedValue) && isRecord(newValue))
+    return Object.keys(savedValue)
       .filter(key => !ignoredKeys.has(key))
       .flatMap(key => {
         const fieldLabel = `${label}: ${key.replaceAll(/[A-Z]/g, letter => ` ${letter.toLowerCase()}`)}`
-        if (key === 'objects') return objectDifferences(oldValue[key], newValue[key])
-        if (key === 'masters') return differences(fieldLabel, sortedNames(oldValue[key]), sortedNames(newValue[key]))
-        return differences(fieldLabel, oldValue[key], newValue[key])
+        if (key === 'objects') return objectDifferences(savedValue[key], newValue[key])
+        if (key === 'masters') return differences(fieldLabel, sortedNames(savedValue[key]), sortedNames(newValue[key]))
+        return differences(fieldLabel, savedValue[key], newValue[key])
       })
-  if (oldValue === newValue) return []
-  return [`${label} is ${formatValue(oldValue)} in the plan, and would be ${formatValue(newValue)} now`]
+  if (savedValue === newValue) return []
+  return [`${label} is ${formatValue(savedValue)} in the plan, and would be ${formatValue(newValue)} now`]
 }
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
 
 /** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
-function objectDifferences(oldValue: unknown, newValue: unknown): readonly string[] {
+function objectDifferences(savedObjects: unknown, freshObjects: unknown): readonly string[] {
   const indexByName = (objects: unknown) => new Map((Array.isArray(objects) ? objects : []).map(withoutItsMaster))
-  const freshByName = indexByName(newValue)
-  return [...indexByName(oldValue)].flatMap(([objectName, savedObject]) =>
+  const freshByName = indexByName(freshObjects)
+  return [...indexByName(savedObjects)].flatMap(([objectName, savedObject]) =>
     freshByName.has(objectName)
       ? differences(objectName, savedObject, freshByName.get(objectName))
       : [`${objectName} is in the plan, and would not be now`],
@@ -178,8 +178,8 @@ function listDifferences(label: string, savedItems: readonly unknown[], fresh: r
     : []
 }
 
-const byName = (list: readonly unknown[]): ReadonlyMap<string, unknown> =>
-  new Map(list.map(item => [nameOf(item), item]))
+const byName = (items: readonly unknown[]): ReadonlyMap<string, unknown> =>
+  new Map(items.map(item => [nameOf(item), item]))
 
 function nameOf(item: unknown): string {
   if (!isRecord(item)) return String(item)
@@ -201,13 +201,13 @@ export function limitZnodeDeletionsToSavedPlan(savedPlan: DcosPlan, freshPlan: D
     if (savedZxidLimit !== undefined) savedLimitById.set(savedPart.id, savedZxidLimit)
   }
   const applyLimit = (part: PlanPart<Action, Check>): PlanPart<Action, Check> => {
-    const savedLimit = savedLimitById.get(part.id)
-    const freshLimit = limitOf(part)
-    if (savedLimit === undefined || freshLimit === undefined || BigInt(savedLimit) >= BigInt(freshLimit)) return part
+    const savedZxid = savedLimitById.get(part.id)
+    const freshZxid = limitOf(part)
+    if (savedZxid === undefined || freshZxid === undefined || BigInt(savedZxid) >= BigInt(freshZxid)) return part
     if (part.kind === 'step' && part.action.do === 'restore-subtree')
-      return { ...part, action: { ...part.action, removesUpTo: savedLimit } }
+      return { ...part, action: { ...part.action, removesUpTo: savedZxid } }
     if (part.kind === 'gate' && part.check.ask === 'subtree-as-backup')
-      return { ...part, check: { ...part.check, removesUpTo: savedLimit } }
+      return { ...part, check: { ...part.check, removesUpTo: savedZxid } }
     return part
   }
   return { ...freshPlan, stages: freshPlan.stages.map(stage => ({ ...stage, parts: stage.parts.map(applyLimit) })) }

@@ -16,9 +16,9 @@ const schema = createPlanSchema<Action, Check>(actionSchema, checkSchema)
 export function parsePlan(json: unknown): DcosPlan {
   const parseResult = schema.safeParse(json)
   if (parseResult.success) return parseResult.data
-  const [issue] = parseResult.error.issues
+  const [firstIssue] = parseResult.error.issues
   throw new Error(
-    `it is not a plan of this version of dcosctl: ${issue?.path.join('.') || 'its top level'}: ${issue?.message}`,
+    `it is not a plan of this version of dcosctl: ${firstIssue?.path.join('.') || 'its top level'}: ${firstIssue?.message}`,
   )
 }
 

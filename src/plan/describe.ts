@@ -7,12 +7,12 @@ import type { PinnedArchive } from './member-actions.ts'
 import { formatServerList } from './server-lines.ts'
 
 /** A line of a description. Only `--verbose` shows a `detail`. */
-type Line = string | { readonly detail: string }
+type Line = string | { readonly verboseText: string }
 
-const detail = (text: string): Line => ({ detail: text })
+const detail = (text: string): Line => ({ verboseText: text })
 
 export const describeAction = (action: Action, isVerbose: boolean): readonly string[] =>
-  listLines(action).flatMap(line => (typeof line === 'string' ? line : isVerbose ? line.detail : []))
+  listLines(action).flatMap(line => (typeof line === 'string' ? line : isVerbose ? line.verboseText : []))
 
 function listLines(action: Action): readonly Line[] {
   switch (action.do) {

@@ -32,29 +32,29 @@ export function formatApproximateDuration(seconds: number): string {
 /** Returns the total and the sentences that explain it, or undefined if the plan has no estimate. */
 export function describePlanEstimate(
   plan: Plan,
-): { readonly total: string; readonly lines: readonly string[] } | undefined {
+): { readonly totalText: string; readonly detailLines: readonly string[] } | undefined {
   const estimatedParts = listRollingParts(plan).flatMap(rollingPart => {
     const estimate = plan.estimates?.find(({ of }) => of === rollingPart.id)
     return estimate && estimate.nodes > 0
-      ? [{ rolling: rollingPart, estimate, seconds: estimateRollingSeconds(rollingPart, estimate) }]
+      ? [{ rolling: rollingPart, estimate, estimatedSeconds: estimateRollingSeconds(rollingPart, estimate) }]
       : []
   })
   if (estimatedParts.length === 0) return undefined
-  const partLines = estimatedParts.map(({ rolling, estimate: { nodes, each, run }, seconds }) => {
+  const partLines = estimatedParts.map(({ rolling, estimate: { nodes, each, run }, estimatedSeconds }) => {
     const perNodeText = each < 90 ? `${Math.round(each)} s` : `${Math.round(each / 60)} min`
-    const sourceText = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
+    const basisText = run === undefined ? 'a guess from the time limits' : `as in run ${run}`
     const soakText = rolling.soak > 0 && rolling.canaries > 0 && nodes > rolling.canaries ? ', and the soak' : ''
-    return `${rolling.title}: ${formatApproximateDuration(seconds)} for ${nodes}, ${rolling.atMost} at a time${soakText}; each takes ${perNodeText}, ${sourceText}.`
+    return `${rolling.title}: ${formatApproximateDuration(estimatedSeconds)} for ${nodes}, ${rolling.atMost} at a time${soakText}; each takes ${perNodeText}, ${basisText}.`
   })
-  const stopHint = estimatedParts.length > 1 ? ', best when the masters are done' : ''
+  const whenToStopText = estimatedParts.length > 1 ? ', best when the masters are done' : ''
   const basisSentence = estimatedParts.some(({ estimate }) => estimate.run === undefined)
     ? 'This is a guess until a run is timed'
     : 'This is based on earlier runs'
   return {
-    total: `${formatApproximateDuration(estimatedParts.reduce((sum, { seconds }) => sum + seconds, 0)).replace('about', 'About')} for all nodes. ${basisSentence}.`,
-    lines: [
+    totalText: `${formatApproximateDuration(estimatedParts.reduce((sum, { estimatedSeconds }) => sum + estimatedSeconds, 0)).replace('about', 'About')} for all nodes. ${basisSentence}.`,
+    detailLines: [
       ...partLines,
-      `You can stop with Ctrl-C after any node${stopHint}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,
+      `You can stop with Ctrl-C after any node${whenToStopText}, and continue later with \`dcosctl run resume\`. The run corrects its estimate with each node.`,
     ],
   }
 }

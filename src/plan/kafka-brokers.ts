@@ -3,7 +3,7 @@
 export interface KafkaBrokerHost {
   readonly host: string
   /** Its log.dirs. Empty if the operator has not named them. */
-  readonly folders: readonly string[]
+  readonly logDirs: readonly string[]
 }
 
 /** Returns undefined if the value is malformed. A host that is repeated gets the folders of all its entries. */
@@ -13,14 +13,14 @@ export function parseKafkaBrokers(flagValue: string): readonly KafkaBrokerHost[]
   for (const entryMatch of entryMatches) {
     if (!entryMatch) return undefined
     const [, host = '', logDirsText = ''] = entryMatch
-    const knownFolders = foldersByHost.get(host)
-    const folders = splitKafkaLogDirs(logDirsText)
-    if (knownFolders && (knownFolders.length === 0 || folders.length === 0)) return undefined
-    foldersByHost.set(host, [...(knownFolders ?? []), ...folders])
+    const earlierLogDirs = foldersByHost.get(host)
+    const logDirs = splitKafkaLogDirs(logDirsText)
+    if (earlierLogDirs && (earlierLogDirs.length === 0 || logDirs.length === 0)) return undefined
+    foldersByHost.set(host, [...(earlierLogDirs ?? []), ...logDirs])
   }
-  return [...foldersByHost].map(([host, folders]) => ({ host, folders }))
+  return [...foldersByHost].map(([host, logDirs]) => ({ host, logDirs }))
 }
 
 /** Splits a value of log.dirs as Kafka does. */
 export const splitKafkaLogDirs = (logDirsText: string): readonly string[] =>
-  logDirsText.split(',').flatMap(folder => folder.trim() || [])
+  logDirsText.split(',').flatMap(logDir => logDir.trim() || [])

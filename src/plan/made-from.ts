@@ -9,9 +9,9 @@ type Restore = Extract<PlanCommandLineOptions, { command: 'restore' }>
 /** Returns the candidate options, or none if the plan does nothing or was made by another command. */
 export function inferPlanCommandLineOptions({ madeFrom, stages }: DcosPlan): readonly PlanCommandLineOptions[] {
   if (madeFrom) return [madeFrom]
-  const actions = listActions({ stages })
-  for (const action of actions) {
-    const candidateOptions = optionsFor(action, actions)
+  const planActions = listActions({ stages })
+  for (const action of planActions) {
+    const candidateOptions = optionsFor(action, planActions)
     if (candidateOptions.length > 0) return candidateOptions
   }
   return []

@@ -33,17 +33,17 @@ export function omitStepsNewerThanSavedPlan(savedPlan: DcosPlan, newPlan: DcosPl
   const isPartKept = (part: Step<Action> | Gate<Check>) => !omittedNames.has(getName(part))
   const pruneLanePart = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] => {
     if (part.kind !== 'during') return isPartKept(part) ? [part] : []
-    const parts = part.parts.filter(isPartKept)
-    return isPartKept(part.open) ? [{ ...part, parts }] : parts
+    const keptParts = part.parts.filter(isPartKept)
+    return isPartKept(part.open) ? [{ ...part, parts: keptParts }] : keptParts
   }
   const prunePart = (part: DcosPart): readonly DcosPart[] => {
     if (part.kind !== 'rolling') return pruneLanePart(part)
-    const lanes = part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(pruneLanePart) }))
-    return losesAllSteps([part], [{ ...part, lanes }]) ? [] : [{ ...part, lanes }]
+    const prunedLanes = part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(pruneLanePart) }))
+    return losesAllSteps([part], [{ ...part, lanes: prunedLanes }]) ? [] : [{ ...part, lanes: prunedLanes }]
   }
   const stages = newPlan.stages.flatMap(stage => {
-    const parts = stage.parts.flatMap(prunePart)
-    return parts.length === 0 || losesAllSteps(stage.parts, parts) ? [] : [{ ...stage, parts }]
+    const keptParts = stage.parts.flatMap(prunePart)
+    return keptParts.length === 0 || losesAllSteps(stage.parts, keptParts) ? [] : [{ ...stage, parts: keptParts }]
   })
   const omittedStages = newPlan.stages.filter(stage => !stages.some(({ id }) => id === stage.id))
   const notes = omittedStages.map(({ title }) => `Not done, because an earlier version made the plan: ${title}.`)

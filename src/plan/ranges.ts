@@ -1,7 +1,7 @@
 // Shortens lists of node names: `a1 to a20`.
 
 interface Run {
-  readonly first: string
+  readonly firstName: string
   last: string
   length: number
   /** The position of the number in the name that increases. */
@@ -13,13 +13,13 @@ interface Run {
  * and `n-10.dc1`.
  */
 function findIncrementedPart(name: string, nextName: string): number | undefined {
-  const a = name.split(/(\d+)/)
+  const parts = name.split(/(\d+)/)
   const b = nextName.split(/(\d+)/)
-  const diffIndexes = a.flatMap((part, index) => (part === b[index] ? [] : [index]))
+  const diffIndexes = parts.flatMap((namePart, index) => (namePart === b[index] ? [] : [index]))
   const [index, ...otherIndexes] = diffIndexes
-  if (index === undefined || otherIndexes.length > 0 || a.length !== b.length || index % 2 === 0) return undefined
-  const digits = a[index] ?? ''
-  return String(Number(digits) + 1).padStart(digits.length, '0') === b[index] ? index : undefined
+  if (index === undefined || otherIndexes.length > 0 || parts.length !== b.length || index % 2 === 0) return undefined
+  const numberText = parts[index] ?? ''
+  return String(Number(numberText) + 1).padStart(numberText.length, '0') === b[index] ? index : undefined
 }
 
 /** Replaces three or more consecutive names with a range such as `a1 to a20`, and keeps the order. */
@@ -27,12 +27,12 @@ export function collapseNameRanges(names: readonly string[]): readonly string[] 
   const nameRanges: Run[] = []
   for (const name of names) {
     const lastRange = nameRanges.at(-1)
-    const counts = lastRange && findIncrementedPart(lastRange.last, name)
-    if (lastRange && counts !== undefined && (lastRange.counts ?? counts) === counts) {
-      Object.assign(lastRange, { last: name, length: lastRange.length + 1, counts })
-    } else nameRanges.push({ first: name, last: name, length: 1 })
+    const incrementedIndex = lastRange && findIncrementedPart(lastRange.last, name)
+    if (lastRange && incrementedIndex !== undefined && (lastRange.counts ?? incrementedIndex) === incrementedIndex) {
+      Object.assign(lastRange, { last: name, length: lastRange.length + 1, counts: incrementedIndex })
+    } else nameRanges.push({ firstName: name, last: name, length: 1 })
   }
-  return nameRanges.flatMap(({ first, last, length }) =>
-    length > 2 ? [`${first} to ${last}`] : length === 2 ? [first, last] : [first],
+  return nameRanges.flatMap(({ firstName, last, length }) =>
+    length > 2 ? [`${firstName} to ${last}`] : length === 2 ? [firstName, last] : [firstName],
   )
 }

@@ -15,19 +15,19 @@ interface RunbookTraits {
   /** The messages for a run that failed, or `pauses` if its plans have `onFailure: 'pause'`. */
   readonly failure: FailureTexts | 'pauses'
   /** What a run is called in a sentence, if not by the name of its runbook. */
-  readonly noun?: string
+  readonly runNoun?: string
   /** The consequences of abandoning a run, for an operator who can't wait for it. */
-  readonly ifAbandoned?: string
+  readonly abandonNote?: string
   /** The row that shows the `summary` field of its plans, if not that of the changes. */
   readonly summaryTopic?: NoteTopic
   /** What the summary of each of its plans says besides the plan's own notes. */
   readonly fixedNotes?: readonly KeyNote[]
   /** Suggestions after a run has finished. */
-  readonly followUps?: readonly Suggestion[]
+  readonly followUpSuggestions?: readonly Suggestion[]
   /** The lock of a plan from before the `lock` field, if its `kind` does not give it. */
   readonly lockInOlderPlans?: 'none' | 'changing-without-zookeeper'
   /** What its swap does, unless it restores the data of all masters of DC/OS. */
-  readonly swap?: 'restores-members' | 'empties-log' | 'rebuilds-master' | 'rebuilds-member'
+  readonly swapEffect?: 'restores-members' | 'empties-log' | 'rebuilds-master' | 'rebuilds-member'
   /** It only takes a backup, and so is repeated instead of resumed. */
   readonly isBackup?: true
   /** `check` still tries to plan a backup while such a run holds the lock. */
@@ -90,23 +90,23 @@ const runbooks = {
 
   restore: { failure: 'pauses' },
   'restore-zookeeper': { failure: 'pauses', lockInOlderPlans: 'changing-without-zookeeper' },
-  'restore-ensemble': { failure: 'pauses', swap: 'restores-members' },
+  'restore-ensemble': { failure: 'pauses', swapEffect: 'restores-members' },
   'restore-replicated-log': { failure: 'pauses' },
   'restore-etcd': { failure: 'pauses' },
   'restore-iam': { failure: 'pauses' },
   'restore-marathon': { failure: 'pauses' },
   'restore-metronome': { failure: 'pauses' },
-  'empty-replicated-log': { failure: 'pauses', swap: 'empties-log' },
-  'rebuild-zookeeper': { failure: 'pauses', swap: 'rebuilds-master' },
-  'rebuild-member': { failure: 'pauses', swap: 'rebuilds-member' },
+  'empty-replicated-log': { failure: 'pauses', swapEffect: 'empties-log' },
+  'rebuild-zookeeper': { failure: 'pauses', swapEffect: 'rebuilds-master' },
+  'rebuild-member': { failure: 'pauses', swapEffect: 'rebuilds-member' },
   recover: {
     failure: 'pauses',
-    noun: 'recovery',
+    runNoun: 'recovery',
     fixedNotes: [lossNote('Everything that has changed since the recovered data was saved.')],
     endsOutage: true,
     replacesMasters: true,
     holdsServices: true,
-    followUps: [
+    followUpSuggestions: [
       suggest`see whether all apps are healthy:  dcosctl status`,
       suggest`take a new backup:  dcosctl backup`,
     ],
@@ -125,22 +125,22 @@ const runbooks = {
       state: 'Nothing was stopped or installed.',
       again: shell`dcosctl upgrade --rehearse`,
     },
-    noun: 'rehearsal',
+    runNoun: 'rehearsal',
   },
   upgrade: {
     failure: 'pauses',
     summaryTopic: 'loss',
     fixedNotes: [changeNote('DC/OS on each node of the plan that lacks the new version.')],
     installsDcosVersion: true,
-    followUps: [suggest`see which packages to upgrade:  dcosctl frameworks upgrade`],
-    ifAbandoned:
+    followUpSuggestions: [suggest`see which packages to upgrade:  dcosctl frameworks upgrade`],
+    abandonNote:
       'If this is urgent, abandon the upgrade: each node keeps the version that it has now, and `dcosctl upgrade` does the rest later.',
   },
   reconfigure: {
     failure: 'pauses',
     summaryTopic: 'loss',
     fixedNotes: [changeNote('The configuration of DC/OS on each node of the plan.')],
-    ifAbandoned:
+    abandonNote:
       'If this is urgent, abandon it: each node keeps the configuration that it has now, and `dcosctl upgrade` does the rest later.',
   },
   'finish-upgrade': {
@@ -157,11 +157,11 @@ const runbooks = {
   },
 
   'restart-members': { failure: 'pauses', endsOutage: true },
-  'configure-members': { failure: 'pauses', noun: 'change of settings', endsOutage: true, changesSettings: true },
-  'change-membership': { failure: 'pauses', noun: 'change of members', endsOutage: true, changesMembers: true },
+  'configure-members': { failure: 'pauses', runNoun: 'change of settings', endsOutage: true, changesSettings: true },
+  'change-membership': { failure: 'pauses', runNoun: 'change of members', endsOutage: true, changesMembers: true },
   // These two plans have no `rolling` if Mesos had lost all agents.
   'restart-nodes': { failure: 'pauses', summaryTopic: 'loss', isAlwaysNodeByNode: true },
-  'maintain-nodes': { failure: 'pauses', noun: 'maintenance', patchesHosts: true, isAlwaysNodeByNode: true },
+  'maintain-nodes': { failure: 'pauses', runNoun: 'maintenance', patchesHosts: true, isAlwaysNodeByNode: true },
   'restart-service': {
     failure: {
       message: 'The restart did not succeed',

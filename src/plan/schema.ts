@@ -29,21 +29,21 @@ type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 const count = z.int().min(0)
 
 export function createPlanSchema<A extends ActionData, C extends CheckData>(
-  action: z.ZodType<A>,
-  check: z.ZodType<C>,
+  actionSchema: z.ZodType<A>,
+  checkSchema: z.ZodType<C>,
 ): z.ZodType<Plan<A, C>> {
   const commonFields = { id: singleLineSchema, title: singleLineSchema }
   const stepSchema = z.strictObject({
     kind: z.literal('step'),
     ...commonFields,
-    action,
+    action: actionSchema,
     optional: z.literal(true).exactOptional(),
     isHook: z.literal(true).exactOptional(),
   } satisfies Fields<Step<A>>)
   const gateSchema = z.strictObject({
     kind: z.literal('gate'),
     ...commonFields,
-    check,
+    check: checkSchema,
     patience,
     noOverride: singleLineSchema.exactOptional(),
   } satisfies Fields<Gate<C>>)

@@ -20,11 +20,11 @@ export function describeServerRoles(servers: ServerRoles): string {
 export const haveSameRoles = (a: ServerRoles, b: ServerRoles): boolean =>
   describeServerRoles(a) === describeServerRoles(b)
 
-export function formatGroupKeys(list: ServerRoles): ReadonlyMap<string, string> {
-  const voters = hasGroups(list) ? listVoters(list) : []
-  const groups = [...Map.groupBy(voters, ({ group }) => group)]
+export function formatGroupKeys(serverRoles: ServerRoles): ReadonlyMap<string, string> {
+  const voters = hasGroups(serverRoles) ? listVoters(serverRoles) : []
+  const votersByGroup = [...Map.groupBy(voters, ({ group }) => group)]
   return new Map([
-    ...groups.map(([groupId, servers]) => [`group.${groupId}`, servers.map(({ id }) => id).join(':')] as const),
+    ...votersByGroup.map(([groupId, servers]) => [`group.${groupId}`, servers.map(({ id }) => id).join(':')] as const),
     ...voters.filter(({ weight }) => weight !== 1).map(({ id, weight }) => [`weight.${id}`, `${weight}`] as const),
   ])
 }
@@ -37,7 +37,7 @@ export function formatServerLine(server: ListedServer): string {
   return `server.${id}=${formatHost(host)}:${quorumPort}:${electionPort}${isObserver ? ':observer' : ''}${clientSuffix}`
 }
 
-export const formatServerList = (list: ServerList): readonly string[] => [
-  ...list.map(formatServerLine),
-  ...[...formatGroupKeys(list)].map(groupSetting => groupSetting.join('=')),
+export const formatServerList = (serverList: ServerList): readonly string[] => [
+  ...serverList.map(formatServerLine),
+  ...[...formatGroupKeys(serverList)].map(groupSetting => groupSetting.join('=')),
 ]

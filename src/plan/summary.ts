@@ -26,16 +26,16 @@ interface Row {
 
 /** Returns the title and the summary in at most 20 lines, and then what did not fit. */
 export function formatPlanSummary(plan: DcosPlan): readonly string[] {
-  const titles = [plan.title, `Cluster ${plan.cluster.name}, id ${plan.cluster.id}`]
-  const headingLines = [...titles.flatMap(title => wrapText(title, defaultWrapColumns)), '']
+  const headings = [plan.title, `Cluster ${plan.cluster.name}, id ${plan.cluster.id}`]
+  const headingLines = [...headings.flatMap(title => wrapText(title, defaultWrapColumns)), '']
   const timeEstimate = describePlanEstimate(plan)
-  const rows = [
+  const summaryRows = [
     ...noteTopics.map(topic => buildRow(plan, topic)),
-    { label: 'Takes', paragraphs: timeEstimate ? [wrapCell(timeEstimate.total)] : [] },
+    { label: 'Takes', paragraphs: timeEstimate ? [wrapCell(timeEstimate.totalText)] : [] },
   ]
-  const rowHeights = fitRows(rows, maxSummaryLines - headingLines.length)
-  const fittingLines = rows.flatMap((row, index) => formatRow(row, 0, rowHeights[index]))
-  const overflowLines = rows.flatMap((row, index) => formatRow(row, rowHeights[index]))
+  const rowHeights = fitRows(summaryRows, maxSummaryLines - headingLines.length)
+  const fittingLines = summaryRows.flatMap((row, index) => formatRow(row, 0, rowHeights[index]))
+  const overflowLines = summaryRows.flatMap((row, index) => formatRow(row, rowHeights[index]))
   return [
     ...headingLines,
     ...(fittingLines.length > 0 ? [...fittingLines, ''] : []),
@@ -45,14 +45,14 @@ export function formatPlanSummary(plan: DcosPlan): readonly string[] {
 
 /** Returns what is said even if the plan is not printed: its losses, and its `summary` field. */
 export function formatPlanWarnings(plan: DcosPlan): readonly string[] {
-  const keyNotes = plan.keyNotes?.filter(({ topic }) => topic === 'loss') ?? []
-  return noteTopics.flatMap(topic => formatRow(buildRow({ ...plan, keyNotes }, topic)))
+  const lossNotes = plan.keyNotes?.filter(({ topic }) => topic === 'loss') ?? []
+  return noteTopics.flatMap(topic => formatRow(buildRow({ ...plan, keyNotes: lossNotes }, topic)))
 }
 
 function buildRow(plan: DcosPlan, topic: NoteTopic): Row {
   const { summaryTopic = 'change', fixedNotes = [] } = getRunbookTraits(plan)
-  const notes = [...(plan.keyNotes ?? []), ...fixedNotes]
-  const noteTexts = new Set(notes.filter(note => note.topic === topic).map(({ text }) => text))
+  const keyNotes = [...(plan.keyNotes ?? []), ...fixedNotes]
+  const noteTexts = new Set(keyNotes.filter(note => note.topic === topic).map(({ text }) => text))
   return {
     label: labels[topic],
     paragraphs: [
@@ -73,20 +73,20 @@ function wrapSummaryField({ summary, keyNotes = [] }: DcosPlan): readonly Paragr
 
 /** Returns how many lines of each row fit. Each gets its first paragraph, and earlier rows get the room that is left. */
 function fitRows(rows: readonly Row[], maxLines: number): readonly number[] {
-  const heights = rows.map(({ paragraphs }) => paragraphs[0]?.length ?? 0)
-  let freeLineCount = Math.max(0, maxLines) - heights.reduce((sum, height) => sum + height, 0)
+  const rowHeights = rows.map(({ paragraphs }) => paragraphs[0]?.length ?? 0)
+  let freeLineCount = Math.max(0, maxLines) - rowHeights.reduce((sum, height) => sum + height, 0)
   for (; freeLineCount < 0; freeLineCount++) {
-    const maxHeight = Math.max(...heights)
-    heights[heights.lastIndexOf(maxHeight)] = maxHeight - 1
+    const maxHeight = Math.max(...rowHeights)
+    rowHeights[rowHeights.lastIndexOf(maxHeight)] = maxHeight - 1
   }
   return rows.map(({ paragraphs }, index) => {
-    let height = heights[index] ?? 0
+    let rowHeight = rowHeights[index] ?? 0
     for (const { length } of paragraphs.slice(1)) {
       if (length > freeLineCount) break
-      height += length
+      rowHeight += length
       freeLineCount -= length
     }
-    return height
+    return rowHeight
   })
 }
 

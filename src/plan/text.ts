@@ -30,7 +30,7 @@ export function formatPlan(plan: DcosPlan, { isVerbose }: { readonly isVerbose: 
       'Notes',
       remainingNotes.map(note => String(parseStoredSuggestion(note))),
     ),
-    ...section('Time', isVerbose ? describePlanEstimate(plan)?.lines : []),
+    ...section('Time', isVerbose ? describePlanEstimate(plan)?.detailLines : []),
   ].join('\n')
 }
 
@@ -60,16 +60,16 @@ function rollingLines(part: RollingPart<Action, Check>, stageTitle: string, isVe
     ...wrapText(`   ${describeRolling(part)} ${formatNodeNames(part.lanes)}`, defaultWrapColumns, '   '),
     ...laneGroups.flatMap(([firstLane, ...otherLanes]) => {
       if (!firstLane) return []
-      const nodeText = formatNodeNames([firstLane, ...otherLanes])
+      const nodeNames = formatNodeNames([firstLane, ...otherLanes])
       const [only, ...laterParts] = firstLane.parts
       if (!isVerbose && only?.kind === 'step' && !only.optional && laterParts.length === 0 && only.title === stageTitle)
         return describeAction(only.action, isVerbose).flatMap(line =>
-          wrapText(`       ${laneGroups.length === 1 ? '' : `${nodeText}: `}${line}`, defaultWrapColumns, '         '),
+          wrapText(`       ${laneGroups.length === 1 ? '' : `${nodeNames}: `}${line}`, defaultWrapColumns, '         '),
         )
       const stepLines = firstLane.parts.flatMap(lanePart => lanePartLines(lanePart, '     ', isVerbose))
       if (stepLines.length === 0) return []
-      const nodesText = otherLanes.length === 0 ? '' : `${laneGroups.length === 1 ? 'each node' : nodeText}, here for `
-      return [...wrapText(`   Steps for ${nodesText}${firstLane.node}:`, defaultWrapColumns, '   '), ...stepLines]
+      const prefix = otherLanes.length === 0 ? '' : `${laneGroups.length === 1 ? 'each node' : nodeNames}, here for `
+      return [...wrapText(`   Steps for ${prefix}${firstLane.node}:`, defaultWrapColumns, '   '), ...stepLines]
     }),
   ]
 }

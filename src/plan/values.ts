@@ -1,8 +1,8 @@
 // Schemas for values in plans. They are strict because some values reach a shell on a node.
 import { z } from 'zod'
 
-const patternSchema = (pattern: RegExp, description: string) =>
-  z.string().max(4096).regex(pattern, `is not ${description}`)
+const patternSchema = (pattern: RegExp, expectedKind: string) =>
+  z.string().max(4096).regex(pattern, `is not ${expectedKind}`)
 
 /** A node's name, at most as long as a host name (RFC 1035). */
 export const nodeNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'a node name')
@@ -10,7 +10,7 @@ export const nodeNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/
  * Makes the name of a user, host or runbook safe. Keeps letters of any language, and replaces anything that could form
  * a command.
  */
-export const sanitizeName = (text: string): string => text.replaceAll(/[^\p{L}\p{N}_.@+\\-]/gu, '_').slice(0, 256)
+export const sanitizeName = (rawName: string): string => rawName.replaceAll(/[^\p{L}\p{N}_.@+\\-]/gu, '_').slice(0, 256)
 /** A run's name, which is also used in the names of folders and units on nodes. */
 export const runNameSchema = patternSchema(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'the name of a run')
 /** A key of `copies` in the cluster file. */

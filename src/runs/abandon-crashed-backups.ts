@@ -13,8 +13,8 @@ export const processDiedReason = 'its process died, and backups are not resumed'
 
 /** Restarts the services of crashed backups and releases their locks, since nobody resumes a backup. */
 export async function abandonCrashedBackups(ctx: ClusterContext): Promise<void> {
-  const runs = await listRuns(getRunsFolder(process.env, ctx.file.cluster.name))
-  for (const listedRun of runs) {
+  const listedRuns = await listRuns(getRunsFolder(process.env, ctx.file.cluster.name))
+  for (const listedRun of listedRuns) {
     if (!('state' in listedRun)) continue
     const { plan, status } = listedRun.state
     if (plan.lock === 'changing' && plan.onFailure === 'end' && status.is === 'running')

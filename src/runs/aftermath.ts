@@ -27,7 +27,7 @@ export interface PauseDiagnosis {
 
 interface Aftermath {
   /** For a paused run: a sentence for each setting in which its plan and the cluster file differ. */
-  readonly frozen?: readonly string[]
+  readonly settingsDrift?: readonly string[]
   /** For a paused run: why services fail, and how to fix that. */
   readonly diagnosis?: PauseDiagnosis | undefined
   /** For an abandoned run: the steps that are still running on nodes. */
@@ -50,7 +50,7 @@ export async function addSettingsDriftAndRunningSteps(
   }
   const unfinishedNodes = nodesWithUnfinishedStep(state).filter(node => ctx.nodes.has(node))
   if (unfinishedNodes.some(isAgent)) await updateAgentsNeedingAttention(ctx, { add: unfinishedNodes.filter(isAgent) })
-  if (outcome.run === 'paused') return { ...runResult, frozen: describeSettingsDrift(state, ctx.file) }
+  if (outcome.run === 'paused') return { ...runResult, settingsDrift: describeSettingsDrift(state, ctx.file) }
   if (outcome.run !== 'abandoned' || unfinishedNodes.length === 0) return runResult
   return { ...runResult, runningSteps: await findRunningSteps(ctx, unfinishedNodes) }
 }

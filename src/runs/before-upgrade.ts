@@ -105,7 +105,7 @@ export async function reportWhetherUpgradeCanStart(
   return {
     text: [
       describeUpgradeReadiness(obstacles),
-      ...toAccept.map(risk => suggest`You will have to accept a risk:  --accept ${risk}`),
+      ...toAccept.map(riskName => suggest`You will have to accept a risk:  --accept ${riskName}`),
     ].join('\n'),
     json: { ready: isReady, obstacles, toAccept },
     error: isReady

@@ -47,10 +47,10 @@ export function chooseNextSteps(suggestions: readonly Suggestion[], seeAllStep: 
   const beforeResume = resumeIndex === -1 ? suggestions : suggestions.slice(0, resumeIndex)
   const candidates = beforeResume.length > 1 ? beforeResume.filter(step => !pointsToCheck(step)) : beforeResume
   // A hold repairs nothing, so it must not take the place of the resume.
-  const repairs = candidates.length < maxNextSteps ? candidates : candidates.filter(step => !suggestsHold(step))
-  if (suggestions.length > maxNextSteps && repairs.length >= maxNextSteps)
-    return [...repairs.slice(0, maxNextSteps - 1), seeAllStep]
+  const repairSteps = candidates.length < maxNextSteps ? candidates : candidates.filter(step => !suggestsHold(step))
+  if (suggestions.length > maxNextSteps && repairSteps.length >= maxNextSteps)
+    return [...repairSteps.slice(0, maxNextSteps - 1), seeAllStep]
   const continueSteps = suggestions.slice(beforeResume.length)
   const canRollBack = continueSteps.some(suggestsRollback)
-  return [...repairs, ...continueSteps.filter(step => !canRollBack || !offersOverride(step))].slice(0, maxNextSteps)
+  return [...repairSteps, ...continueSteps.filter(step => !canRollBack || !offersOverride(step))].slice(0, maxNextSteps)
 }

@@ -14,11 +14,11 @@ export async function chooseMasterByRank(queue: readonly NodeName[], ctx: Cluste
   const rankedMasters = sortLeadersLast(queue.map(name => ({ name, leads: leads.get(name) ?? [] })))
   const [nextMaster, ...laterMasters] = rankedMasters
   if (!nextMaster) return { wait: 'no node is waiting' }
-  const laterText =
+  const laterMastersText =
     laterMasters.length > 0
-      ? `; ${laterMasters.map(({ name, leads: services }) => `${name} ${describeLeaderRoles(services)}`).join(', ')}`
+      ? `; ${laterMasters.map(({ name, leads: ledServices }) => `${name} ${describeLeaderRoles(ledServices)}`).join(', ')}`
       : ''
-  return { start: nextMaster.name, reason: `${describeLeaderRoles(nextMaster.leads)}${laterText}` }
+  return { start: nextMaster.name, reason: `${describeLeaderRoles(nextMaster.leads)}${laterMastersText}` }
 }
 
 /**

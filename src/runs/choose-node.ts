@@ -35,17 +35,17 @@ export const chooseNextNode: EnginePorts<Action, Check, ClusterContext>['choose'
  */
 async function chooseAgentInOrder(
   rolling: RollingPart<Action, Check>,
-  { candidates, underWay, failedNodes = [], dropped, hasVerified, listBegun }: LaneOverview,
+  { candidates, underWay, failedNodes = [], droppedNodes, hasVerified, listBegun }: LaneOverview,
   ctx: ClusterContext,
 ): Promise<NextLaneChoice> {
   const { atMost, lanes } = rolling
   const { agents: listedAgents, unreachable } = await fetchAgents(ctx)
   const agents = listedAgents.map(agent => ({ ...agent, name: getAgentName(ctx, agent) }))
-  const countsTowardLimit = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
+  const countsTowardLimit = (node: NodeName) => !underWay.includes(node) && !droppedNodes?.has(node)
   // Mesos lists a drained agent the same way whether it runs or not, and takes minutes to miss any other.
-  const inMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(countsTowardLimit) : []
+  const nodesInMaintenance = isMaintenance(rolling) ? (listBegun?.() ?? []).filter(countsTowardLimit) : []
   const drainedAgent = agents.find(
-    agent => isAgentDeactivated(agent) && inMaintenance.includes(agent.name) && candidates.includes(agent.name),
+    agent => isAgentDeactivated(agent) && nodesInMaintenance.includes(agent.name) && candidates.includes(agent.name),
   )
   if (drainedAgent && hasStep(rolling, 'drain-agent')) return { start: drainedAgent.name, reason: 'drained already' }
   // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
@@ -62,39 +62,39 @@ async function chooseAgentInOrder(
   if (masterStep) return { wait: formatRunningStep(masterStep), remedy }
 
   const knownNodes = [
-    ...lanes.flatMap(({ node }) => (dropped?.has(node) ? [] : [node])),
+    ...lanes.flatMap(({ node }) => (droppedNodes?.has(node) ? [] : [node])),
     ...agents.map(({ name }) => name),
     ...lost.map(({ node }) => node),
   ]
   const down = new Set(knownNodes.filter(node => !liveNodes.has(node) && !underWay.includes(node)))
-  const busy = new Set([...runningSteps.map(({ node }) => node), ...unknownNodes, ...inMaintenance])
-  const { nextNode, obstacle } = await pickAgent(rolling, { candidates, underWay, inMaintenance, down, busy }, ctx)
+  const busy = new Set([...runningSteps.map(({ node }) => node), ...unknownNodes, ...nodesInMaintenance])
+  const { nextNode, obstacle } = await pickAgent(rolling, { candidates, underWay, nodesInMaintenance, down, busy }, ctx)
   if (!nextNode) return { wait: 'no node is waiting' }
-  const overdueNodes = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !dropped?.has(node))
+  const overdueNodes = listAgentsAbsentTooLong(ctx).filter(node => node !== nextNode && !droppedNodes?.has(node))
   if (overdueNodes.length > 0)
     return {
       wait: `waiting for ${formatShortList(overdueNodes)}: Mesos is about to give up on ${overdueNodes.length === 1 ? 'it' : 'them'}`,
     }
-  const otherNodes = [...new Set([...down, ...busy])].filter(node => node !== nextNode)
-  const limitText = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...otherNodes])} ${underWay.length + otherNodes.length === 1 ? 'is' : 'are'}`
-  const wait = underWay.length + otherNodes.length >= atMost ? limitText : obstacle
+  const otherDownNodes = [...new Set([...down, ...busy])].filter(node => node !== nextNode)
+  const downLimitText = `at most ${atMost} may be down, and ${formatShortList([...underWay, ...otherDownNodes])} ${underWay.length + otherDownNodes.length === 1 ? 'is' : 'are'}`
+  const wait = underWay.length + otherDownNodes.length >= atMost ? downLimitText : obstacle
   if (wait !== undefined) {
-    const waitReasons = [
+    const stepDetails = [
       ...runningSteps.filter(({ node }) => node !== nextNode).map(formatRunningStep),
       ...unknownNodes.filter(node => node !== nextNode).map(node => `can't tell whether a step still runs on ${node}`),
     ]
-    return waitReasons.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(waitReasons, '; ')}`, remedy }
+    return stepDetails.length === 0 ? { wait } : { wait: `${wait}: ${formatShortList(stepDetails, '; ')}`, remedy }
   }
   const choiceReason = down.has(nextNode) ? 'down already' : 'next in the list'
   return {
     start: nextNode,
-    reason: `${choiceReason}; ${otherNodes.length === 0 ? 'no other agent is down' : `${formatShortList(otherNodes)} ${otherNodes.length === 1 ? 'is' : 'are'} down`}`,
+    reason: `${choiceReason}; ${otherDownNodes.length === 0 ? 'no other agent is down' : `${formatShortList(otherDownNodes)} ${otherDownNodes.length === 1 ? 'is' : 'are'} down`}`,
   }
 }
 
 interface AgentOverview extends Pick<LaneOverview, 'candidates' | 'underWay'> {
   /** Their maintenance has begun, and is not under way. */
-  readonly inMaintenance: readonly NodeName[]
+  readonly nodesInMaintenance: readonly NodeName[]
   readonly down: ReadonlySet<NodeName>
   readonly busy: ReadonlySet<NodeName>
 }
@@ -102,16 +102,16 @@ interface AgentOverview extends Pick<LaneOverview, 'candidates' | 'underWay'> {
 /** Returns the best candidate, and why its zone or its tasks make it wait, if they do. */
 async function pickAgent(
   rollingPart: RollingPart<Action, Check>,
-  { candidates, underWay, inMaintenance, down, busy }: AgentOverview,
+  { candidates, underWay, nodesInMaintenance, down, busy }: AgentOverview,
   ctx: ClusterContext,
 ): Promise<{ readonly nextNode?: NodeName; readonly obstacle?: string | undefined }> {
-  const takenDownNodes = [...underWay, ...inMaintenance]
-  const begunNode = candidates.find(node => inMaintenance.includes(node))
+  const takenDownNodes = [...underWay, ...nodesInMaintenance]
+  const nodeInMaintenance = candidates.find(node => nodesInMaintenance.includes(node))
   // Agents that have failed together would wait for each other for ever, so one goes on and its gates decide.
-  const nodeToResume = underWay.length === 0 ? begunNode : undefined
+  const nodeToResume = underWay.length === 0 ? nodeInMaintenance : undefined
   const findConflict = await createConflictFinder(ctx, rollingPart.lanes, nodeToResume ? [] : takenDownNodes)
   const zoneByNode = mapNodesToZones(rollingPart)
-  const currentZone = zoneByNode.get(underWay[0] ?? begunNode ?? candidates[0] ?? '')
+  const currentZone = zoneByNode.get(underWay[0] ?? nodeInMaintenance ?? candidates[0] ?? '')
   const zoneCandidates = candidates.filter(node => zoneByNode.get(node) === currentZone)
   // Prefer a node that is down already: upgrading it takes no other agent away.
   const nextNode =
@@ -122,11 +122,11 @@ async function pickAgent(
     candidates[0]
   if (!nextNode) return {}
   const unavailableNodes = new Set(down.has(nextNode) ? takenDownNodes : [...underWay, ...busy, ...down])
-  const elsewhere = [...unavailableNodes].filter(node => zoneByNode.get(node) !== zoneByNode.get(nextNode))
-  if (elsewhere.length > 0)
-    return { nextNode, obstacle: `${nextNode} waits for ${formatShortList(elsewhere)} in another zone` }
-  const conflict = findConflict(nextNode)
-  return { nextNode, obstacle: conflict && `${nextNode} waits, since ${conflict}` }
+  const downInOtherZones = [...unavailableNodes].filter(node => zoneByNode.get(node) !== zoneByNode.get(nextNode))
+  if (downInOtherZones.length > 0)
+    return { nextNode, obstacle: `${nextNode} waits for ${formatShortList(downInOtherZones)} in another zone` }
+  const taskConflict = findConflict(nextNode)
+  return { nextNode, obstacle: taskConflict && `${nextNode} waits, since ${taskConflict}` }
 }
 
 const hasStep = ({ lanes: [firstLane] }: RollingPart<Action, Check>, actionName: Action['do']): boolean =>

@@ -38,26 +38,26 @@ export const willPromptForConfirmation = (confirmFlag: string | undefined): bool
  * @throws DcosctlError REFUSED if the answer is wrong, or nobody is there to ask
  */
 export async function confirmByTypingName(
-  cluster: string,
+  expectedName: string,
   title: string,
-  givenName: string | undefined,
-  preview = '',
+  confirmFlag: string | undefined,
+  previewText = '',
   warning?: string,
 ): Promise<void> {
-  const willAsk = willPromptForConfirmation(givenName)
-  if (willAsk) writeStderr(preview)
+  const willAsk = willPromptForConfirmation(confirmFlag)
+  if (willAsk) writeStderr(previewText)
   if (warning !== undefined) writeStderr(warning)
-  if (givenName === cluster) return
-  if (givenName !== undefined) {
-    throw refusedError(`--confirm names ${givenName}, but this cluster is ${cluster}.`)
+  if (confirmFlag === expectedName) return
+  if (confirmFlag !== undefined) {
+    throw refusedError(`--confirm names ${confirmFlag}, but this cluster is ${expectedName}.`)
   }
   if (!willAsk) {
     throw refusedError(
       `${title}: this needs your confirmation, and there is no terminal to ask on.`,
-      suggest`add this to the command:  --confirm ${cluster}`,
-    ).withMissingFlags({ name: 'confirm', value: cluster })
+      suggest`add this to the command:  --confirm ${expectedName}`,
+    ).withMissingFlags({ name: 'confirm', value: expectedName })
   }
-  const answer = await promptUser(`${title}.\nType \`${cluster}\` to continue: `)
-  if (answer === cluster) return
-  throw refusedError(answer ? `You typed \`${answer}\`, not \`${cluster}\`.` : 'You did not confirm.')
+  const typedName = await promptUser(`${title}.\nType \`${expectedName}\` to continue: `)
+  if (typedName === expectedName) return
+  throw refusedError(typedName ? `You typed \`${typedName}\`, not \`${expectedName}\`.` : 'You did not confirm.')
 }

@@ -53,7 +53,7 @@ export async function executeRunAndReleaseLock(
   session: { close(): Promise<unknown> } | undefined,
   lock: AcquiredLock,
   flags: RunDisplayFlags,
-  interruption: InterruptListener,
+  interrupts: InterruptListener,
   runEngine: (enginePorts: EnginePorts<Action, Check, ClusterContext>) => Promise<RunOutcome>,
 ): Promise<RunResult> {
   const restoreWaitIndicator = hideWaitIndicator()
@@ -62,7 +62,7 @@ export async function executeRunAndReleaseLock(
   const runAndRender = async (): Promise<RunOutcome> => {
     renderer = await createRenderer(flags.progress, flags.quiet === true)
     renderer.replay(journal.records.map(({ at, event }) => ({ ...event, at })))
-    const ports = withWindow(createEnginePorts(ctx, journal, lock.hold, interruption, renderer), journal, flags.until)
+    const ports = withWindow(createEnginePorts(ctx, journal, lock.handle, interrupts, renderer), journal, flags.until)
     return runAndLogOperation(
       { kind: 'run', node: '-', purpose: `dcosctl ${dcosctlVersion}` },
       () => runEngine(ports),
@@ -78,11 +78,11 @@ export async function executeRunAndReleaseLock(
     await lock.release(outcome.run === 'paused' ? 'waits' : 'ended').catch(error => {
       throw error instanceof DcosctlError ? error : lockNotReleasedError(journal, outcome, error)
     })
-    const state = replayRunEvents((await readJournal(dirname(journal.path))).map(({ event }) => event))
-    if (!state) throw new Error(`the journal of the run is empty: ${journal.path}`)
-    return { run: state.run, outcome, state }
+    const runState = replayRunEvents((await readJournal(dirname(journal.path))).map(({ event }) => event))
+    if (!runState) throw new Error(`the journal of the run is empty: ${journal.path}`)
+    return { run: runState.run, outcome, state: runState }
   } finally {
-    interruption.off()
+    interrupts.off()
     // Close the renderer, the session and the journal, even if one of them fails.
     const closeResults = await Promise.allSettled([renderer?.close(), session?.close(), journal.close()])
     closeDebugLog()
@@ -106,12 +106,12 @@ function lockNotReleasedError({ path }: JournalFile, { run: runStatus }: RunOutc
 function createEnginePorts(
   ctx: ClusterContext,
   journal: JournalFile,
-  hold: LockHandle,
-  interruption: InterruptSignals,
+  lock: LockHandle,
+  interruptSignals: InterruptSignals,
   renderer: RunRenderer,
 ): EnginePorts<Action, Check, ClusterContext> {
   return {
-    identity: whoami(),
+    processIdentity: whoami(),
     ctx,
     performers: actionHandlers,
     checkers: gateChecks,
@@ -119,8 +119,8 @@ function createEnginePorts(
     membership: mesosAgentMembershipProvider,
     journal,
     clock: systemClock,
-    hold,
-    interruption,
+    lock,
+    interruption: interruptSignals,
     stepEnded: () => invalidateRequestCache(ctx),
     emit: event => renderer.emit(event),
     rendererFailed: error => process.emitWarning(`The display failed; the run continues: ${errorMessage(error)}`),
@@ -135,13 +135,13 @@ function withWindow(
   const lastStartEvent = records
     .map(({ event }) => event)
     .findLast(event => event.event === 'run-started' || event.event === 'run-resumed')
-  const until = untilFlag ?? lastStartEvent?.by.until ?? 'none'
-  if (until === 'none') return enginePorts
+  const windowEnd = untilFlag ?? lastStartEvent?.by.until ?? 'none'
+  if (windowEnd === 'none') return enginePorts
   const timeEstimator = createTimeLeftEstimator()
   for (const { at, event } of records) timeEstimator.handleEvent({ ...event, at })
   return {
     ...enginePorts,
-    identity: { ...enginePorts.identity, until },
+    processIdentity: { ...enginePorts.processIdentity, until: windowEnd },
     estimateLaneSeconds: timeEstimator.getSlowestSeconds,
     emit(event) {
       timeEstimator.handleEvent(event)

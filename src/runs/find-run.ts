@@ -16,7 +16,7 @@ export type LoadedRun = Extract<ListedRun, { state: RunState }>
  */
 export async function loadRun(clusterName: string, runName: string | undefined): Promise<LoadedRun> {
   const foundRun = await find(clusterName, runName)
-  if ('unreadable' in foundRun) throw foundRun.unreadable
+  if ('readError' in foundRun) throw foundRun.readError
   return foundRun
 }
 
@@ -29,16 +29,16 @@ export async function loadRunFromFlags(flags: ConfigFlag, runName: string | unde
 /** Like `loadRun`, but reads a damaged journal up to the damage, which is enough to end the run. */
 export async function loadRunAllowingDamage(clusterName: string, runName: string | undefined): Promise<LoadedRun> {
   const foundRun = await find(clusterName, runName)
-  if (!('unreadable' in foundRun)) return foundRun
-  const { run, folder, unreadable } = foundRun
-  if (!(unreadable instanceof DamagedJournalError)) throw unreadable
-  const { readable } = unreadable
-  const state = replayRunEvents(readable.map(({ event }) => event))
-  const firstRecord = readable.at(0)
-  const last = readable.at(-1)
+  if (!('readError' in foundRun)) return foundRun
+  const { run, folder, readError } = foundRun
+  if (!(readError instanceof DamagedJournalError)) throw readError
+  const { intactRecords } = readError
+  const state = replayRunEvents(intactRecords.map(({ event }) => event))
+  const firstRecord = intactRecords.at(0)
+  const last = intactRecords.at(-1)
   if (state && firstRecord && last) return { run, folder, state, startedAt: firstRecord.at, lastAt: last.at }
   throw refusedError(
-    `The journal of run ${run} can't be read: ${unreadable.message}`,
+    `The journal of run ${run} can't be read: ${readError.message}`,
     suggest`check the cluster:  dcosctl check`,
     suggest`then release the lock:  ${buildReleaseCommand(run)}`,
   )

@@ -12,8 +12,8 @@ import { getRunStatusLabel } from './report.ts'
  */
 export async function findRunToReport(clusterName: string, runName: string | undefined): Promise<LoadedRun> {
   if (runName !== undefined) return loadRun(clusterName, runName)
-  const runs = await listRuns(getRunsFolder(process.env, clusterName))
-  const latestRun = runs.findLast(run => 'state' in run && run.state.plan.onFailure === 'pause')
+  const listedRuns = await listRuns(getRunsFolder(process.env, clusterName))
+  const latestRun = listedRuns.findLast(listedRun => 'state' in listedRun && listedRun.state.plan.onFailure === 'pause')
   return loadRun(clusterName, latestRun?.run)
 }
 

@@ -18,18 +18,18 @@ const othersWriteMask = 0o022
  */
 export async function assertJournalIsPrivate(runFolder: string): Promise<void> {
   const { uid } = getCurrentUser({})
-  const paths = [getJournalPath(runFolder), runFolder]
-  for (let level = 0; level < foldersAbove; level++) paths.push(dirname(paths.at(-1) ?? runFolder))
-  for (const path of paths) {
-    const [linkStats, target] = await Promise.all([lstat(path), stat(path)])
-    const foreignUid = [linkStats.uid, target.uid].find(ownerId => ownerId !== 0 && ownerId !== uid)
+  const pathsToCheck = [getJournalPath(runFolder), runFolder]
+  for (let level = 0; level < foldersAbove; level++) pathsToCheck.push(dirname(pathsToCheck.at(-1) ?? runFolder))
+  for (const path of pathsToCheck) {
+    const [linkStats, targetStats] = await Promise.all([lstat(path), stat(path)])
+    const foreignUid = [linkStats.uid, targetStats.uid].find(ownerUid => ownerUid !== 0 && ownerUid !== uid)
     if (foreignUid !== undefined) throw refusal(path, `belongs to user ${foreignUid}`, shell`chown ${String(uid)}`)
-    if (target.mode & othersWriteMask) throw refusal(path, 'can be written by others', shell`chmod go-w`)
+    if (targetStats.mode & othersWriteMask) throw refusal(path, 'can be written by others', shell`chmod go-w`)
   }
 }
 
-const refusal = (path: string, reason: string, fixCommand: ShellCommand): DcosctlError =>
+const refusal = (path: string, problem: string, fixCommand: ShellCommand): DcosctlError =>
   refusedError(
-    `The run can't be continued from its journal: ${path} ${reason}. Somebody could have changed what the run does on the nodes.`,
+    `The run can't be continued from its journal: ${path} ${problem}. Somebody could have changed what the run does on the nodes.`,
     suggest`if you know that nobody changed it:  ${fixCommand} ${path}`,
   )

@@ -10,13 +10,13 @@ export async function describeLocalRunProgress(listedRun: ListedRun): Promise<st
   if (!('state' in listedRun) || listedRun.state.status.is !== 'running') return undefined
   const [firstEvent, ...laterEvents] = (await readJournal(listedRun.folder)).map(({ at, event }) => ({ ...event, at }))
   if (firstEvent?.event !== 'run-started') return undefined
-  const { state, timeLeft, handleEvent } = createProgressTracker(firstEvent)
+  const { state, timeLeftEstimator, handleEvent } = createProgressTracker(firstEvent)
   for (const event of laterEvents) handleEvent(event)
   if (state.status.is !== 'running') return undefined
   const rollingPart = listRollingParts(firstEvent.plan).find(({ id }) =>
     isUnderWay([...(state.rollings.get(id)?.lanes.values() ?? [])]),
   )
-  return rollingPart && `${rollingPart.title}: ${timeLeft.formatProgress(rollingPart, Date.now())}`
+  return rollingPart && `${rollingPart.title}: ${timeLeftEstimator.formatProgress(rollingPart, Date.now())}`
 }
 
 const isUnderWay = (laneStates: readonly { readonly is: string }[]): boolean =>

@@ -36,18 +36,18 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
     const missingAgents = planAgents.filter(({ id }) => !liveIds.has(id))
     const goneAgents = missingAgents.length === 0 ? [] : (await fetchRegistry(await getMesosLeaderClient(ctx))).gone
     const maintenanceAgents = missingAgents.length === 0 ? [] : await findAgentsInMaintenance(ctx)
-    const goneIds = new Set(goneAgents.map(({ id }) => id))
+    const goneAgentIds = new Set(goneAgents.map(({ id }) => id))
     // Include missing agents that are not in the plan, because they block its gates too.
-    const plannedIds = new Set(planAgents.map(({ id }) => id))
+    const plannedAgentIds = new Set(planAgents.map(({ id }) => id))
     const unplannedMissingAgents = [
       ...agents.filter(({ id }) => !liveIds.has(id)).map(agent => ({ node: getAgentName(ctx, agent), id: agent.id })),
       ...(unreachable > 0 ? await findUndrainedUnreachableAgents(ctx) : []),
-    ].filter(({ id }) => !plannedIds.has(id))
+    ].filter(({ id }) => !plannedAgentIds.has(id))
     return [...missingAgents, ...unplannedMissingAgents].map(
       ({ node, id }): PlannedNodeMissingFromCluster => ({
         node,
         id,
-        isGone: goneIds.has(id),
+        isGone: goneAgentIds.has(id),
         ...(maintenanceAgents.some(maintenanceAgent => maintenanceAgent.node === node) && { inMaintenance: true }),
       }),
     )
@@ -57,12 +57,12 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
     const script = findUpgradeScriptInPlan(plan)
     if (!script) return []
     invalidateRequestCache(ctx)
-    const plannedIds = new Set(plannedAgents(plan)?.map(({ id }) => id))
-    const newAgents = (await discoverAgents(ctx)).filter(({ id }) => !plannedIds.has(id))
+    const plannedAgentIds = new Set(plannedAgents(plan)?.map(({ id }) => id))
+    const newAgents = (await discoverAgents(ctx)).filter(({ id }) => !plannedAgentIds.has(id))
     const uniqueAgents = [...new Map(newAgents.map(agent => [agent.name, agent])).values()]
     const mismatches = await mapParallel(uniqueAgents, maxParallelNodes, agent => compareWithScript(ctx, agent, script))
-    const checkedIds = new Set([...plannedIds, ...newAgents.map(({ id }) => id)])
-    return [...mismatches.flat(), ...(await findLostNewcomers(plan, ctx, checkedIds))]
+    const checkedAgentIds = new Set([...plannedAgentIds, ...newAgents.map(({ id }) => id)])
+    return [...mismatches.flat(), ...(await findLostNewcomers(plan, ctx, checkedAgentIds))]
   },
 }
 
@@ -70,14 +70,14 @@ export const mesosAgentMembershipProvider: NodeMembershipProvider<Action, Check,
 async function findLostNewcomers(
   plan: DcosPlan,
   ctx: ClusterContext,
-  checkedIds: ReadonlySet<string>,
+  checkedAgentIds: ReadonlySet<string>,
 ): Promise<readonly NodeMissedByRun[]> {
   if ((await fetchAgents(ctx)).unreachable === 0) return []
   const lostSinceById = new Map(
     listBaselines(plan).flatMap(({ unreachable = [] }) => unreachable.map(({ id, since }) => [id, since])),
   )
   return (await findUnreachableAgents(ctx))
-    .filter(({ id, since }) => !checkedIds.has(id) && lostSinceById.get(id) !== since)
+    .filter(({ id, since }) => !checkedAgentIds.has(id) && lostSinceById.get(id) !== since)
     .map(agent => ({ node: getLostAgentName(agent), saw: "is unreachable, and can't be checked", lostId: agent.id }))
 }
 

@@ -34,7 +34,7 @@ export function buildMissingAgentHints(
   const absentAgents = (stop.absent ?? []).filter(({ node, id }) => runState.dropped.get(node) !== id)
   const canBeHeld = (node: NodeName) =>
     !runState.held.has(node) && ['waiting', 'stopped'].includes(laneOf(runState, node)?.is ?? '')
-  const absentHints = absentAgents
+  const absentSuggestions = absentAgents
     .slice(0, maxNamed)
     .flatMap(({ node, id }) => [
       suggest`if ${node} is gone for good, ${laneOf(runState, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
@@ -42,16 +42,16 @@ export function buildMissingAgentHints(
     ])
   const rollingPart = listRollingParts(runState.plan).find(({ id }) => id === stop.part)
   const held = [...runState.held.keys()].filter(node => rollingPart?.lanes.some(lane => lane.node === node))
-  const heldHints = held.slice(0, maxNamed).map(node => suggest`when ${node} is ready:  dcosctl run release ${node}`)
+  const releaseSteps = held.slice(0, maxNamed).map(node => suggest`when ${node} is ready:  dcosctl run release ${node}`)
 
   const failedAgents = listFailedAgentsOfRecovery(runState)
   if (failedAgents.length > 0) {
     const names = formatShortList(failedAgents)
     // `agent forget` needs Mesos, and a hold would keep the masters stopped.
-    const abandonHint = suggest`if ${names} ${failedAgents.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP ${formatAcceptFlags(runState.plan.accepted)}`
+    const abandonStep = suggest`if ${names} ${failedAgents.length === 1 ? 'is' : 'are'} gone, give up the tasks there. Abandon this run, and start another:  dcosctl recover BACKUP ${formatAcceptFlags(runState.plan.accepted)}`
     return stop.why === 'step'
-      ? { next: [abandonHint, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
-      : { next: [abandonHint, ...heldHints], explainsPause: heldHints.length > 0 }
+      ? { next: [abandonStep, `otherwise repair ${names}`, ...(stop.remedy ? [stop.remedy] : [])], explainsPause: true }
+      : { next: [abandonStep, ...releaseSteps], explainsPause: releaseSteps.length > 0 }
   }
 
   const stoppedLaneAgent = absentAgents.find(({ node }) => {
@@ -66,9 +66,9 @@ export function buildMissingAgentHints(
     (stop.why === 'step' || findGate(runState.plan, stop.part)?.check.ask === 'attributes-kept')
   const waitsAtRolling = rollingPart !== undefined && stop.remedy === undefined && absentAgents.length + held.length > 0
   const explainsPause = Boolean(isAgentUnresponsive) || waitsAtRolling
-  const firstAgent = stoppedLaneAgent ?? absentAgents[0]
-  const restartHints = explainsPause && firstAgent ? [suggestUnitRestart(firstAgent.node, 'agent')] : []
-  return { next: [...restartHints, ...absentHints, ...heldHints], explainsPause }
+  const agentToRestart = stoppedLaneAgent ?? absentAgents[0]
+  const restartSuggestions = explainsPause && agentToRestart ? [suggestUnitRestart(agentToRestart.node, 'agent')] : []
+  return { next: [...restartSuggestions, ...absentSuggestions, ...releaseSteps], explainsPause }
 }
 
 /** Returns an error if nodes joined during the run. The run never touches them, because its plan did not show them. */
@@ -77,10 +77,10 @@ export function nodesJoinedDuringRunError(runState: RunState): DcosctlError | un
   const behind = status.is === 'finished' ? (status.behind ?? []) : []
   if (behind.length === 0) return undefined
   const findingTexts = [...Map.groupBy(behind, ({ saw }) => saw)].map(
-    ([finding, nodes]) => `${formatShortList(nodes.map(({ node }) => node))}: ${finding}`,
+    ([finding, missedNodes]) => `${formatShortList(missedNodes.map(({ node }) => node))}: ${finding}`,
   )
   const scriptUrl = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
-  const shownUrl = scriptUrl !== undefined && scriptUrl === redactUrl(scriptUrl) ? scriptUrl : 'URL'
+  const displayUrl = scriptUrl !== undefined && scriptUrl === redactUrl(scriptUrl) ? scriptUrl : 'URL'
   const [subject, pronoun] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
   const runWarnings = collectRunWarnings(runState)
   return new DcosctlError('CHECK_FAILED', {
@@ -97,7 +97,7 @@ export function nodesJoinedDuringRunError(runState: RunState): DcosctlError | un
           lostId === undefined ? [] : suggest`bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,
         )
         .slice(0, maxNamed),
-      suggest`upgrade ${pronoun}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl} ${formatAcceptFlags(plan.accepted)}`,
+      suggest`upgrade ${pronoun}; all others are skipped:  dcosctl upgrade --script-url ${displayUrl} ${formatAcceptFlags(plan.accepted)}`,
     ],
   })
 }

@@ -46,7 +46,7 @@ export function getRunError({
   run,
   outcome,
   state,
-  frozen = [],
+  settingsDrift = [],
   diagnosis,
 }: RunResultWithDetails): DcosctlError | undefined {
   switch (outcome.run) {
@@ -55,7 +55,7 @@ export function getRunError({
     case 'abandoned':
       return undefined
     case 'paused':
-      return pausedError(run, outcome.stop, state, frozen, diagnosis)
+      return pausedError(run, outcome.stop, state, settingsDrift, diagnosis)
     case 'failed':
       return hasRunTakenBackup(state) ? runStoppedAfterBackupError(run, outcome.stop) : failedError(outcome, state)
   }
@@ -93,7 +93,7 @@ function pausedError(
   const shownSuggestions = chooseNextSteps(next, seeAllSuggestion)
   const hasHiddenSteps = shownSuggestions.length < next.length && !shownSuggestions.includes(seeAllSuggestion)
   const hiddenRollback = next.find(suggestion => suggestsRollback(suggestion) && !shownSuggestions.includes(suggestion))
-  const seeMore = hiddenRollback
+  const seeMoreSuggestion = hiddenRollback
     ? suggest`The way back:  ${getSuggestedArgs(hiddenRollback)}`
     : hasHiddenSteps && suggest`Details, and other ways such as giving up:  dcosctl run show`
   return new DcosctlError(codes[stopReason.why], {
@@ -105,10 +105,10 @@ function pausedError(
       ...driftNotes,
     ],
     next,
-    brief: {
+    briefError: {
       what: [...diagnosisLines, ...describeStop(`Run ${runName} is paused`, stopReason, runState)],
       next: shownSuggestions,
-      ...(seeMore && { seeMore }),
+      ...(seeMoreSuggestion && { seeMore: seeMoreSuggestion }),
     },
   })
 }
@@ -124,64 +124,64 @@ export function suggestForPausedRun(
   hasSettingsDrift = false,
   hasDiagnosis = false,
 ): readonly Suggestion[] {
-  const resumeHint = abandonsRun(stop.remedy)
+  const resumeSuggestion = abandonsRun(stop.remedy)
     ? suggest`or keep this run, and continue once the check passes:  dcosctl run resume`
     : suggest`then continue:  dcosctl run resume`
-  const abandonHint = hasSettingsDrift
+  const abandonStep = hasSettingsDrift
     ? suggest`to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'`
     : suggest`or give up:  dcosctl run abandon --reason '…'`
   if (stop.why === 'window')
     return [
       suggest`continue in the next window:  dcosctl run resume --until ${runState.drivers.at(-1)?.until?.slice(11, 16) ?? '…'}`,
       suggest`or continue now, to the end:  dcosctl run resume --until none`,
-      abandonHint,
+      abandonStep,
     ]
   if (stop.stillRuns)
     return [
       ...stop.stillRuns,
       suggest`then continue; after a step was ended, the first resume may only report that:  dcosctl run resume`,
-      abandonHint,
+      abandonStep,
     ]
-  const agentHints = buildMissingAgentHints(stop, runState)
+  const agentSuggestions = buildMissingAgentHints(stop, runState)
   // If the cause is a missing node, neither an override nor `run resolve` helps.
-  if (agentHints.explainsPause) return [...agentHints.next, resumeHint, abandonHint]
+  if (agentSuggestions.explainsPause) return [...agentSuggestions.next, resumeSuggestion, abandonStep]
   const checkName = findGate(runState.plan, stop.part)?.check.ask ?? ''
   if (checkName === 'operator-agrees')
     return [
       suggest`let the new version replace the old one:  ${buildGateOverrideCommand(stop.part)}`,
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
-  const checkHints = hasDiagnosis || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
+  const checkSuggestions = hasDiagnosis || pointsToCheck(stop.remedy) ? [] : [suggest`find out more:  dcosctl check`]
   const overrideText = quorumChecks.includes(checkName)
     ? 'or continue although the check fails, which endangers the quorum'
     : 'or continue although the check fails'
   const hintsByReason: { readonly [W in typeof stop.why]: readonly Suggestion[] } = {
     gate: [
-      ...checkHints,
-      resumeHint,
+      ...checkSuggestions,
+      resumeSuggestion,
       // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
       ...(canOverride(runState, stop.part) && !offersOverride(stop.remedy)
         ? [suggest`${overrideText}:  ${buildGateOverrideCommand(stop.part)}`]
         : []),
     ],
-    step: [...(stop.remedy === undefined ? checkHints : []), resumeHint],
+    step: [...(stop.remedy === undefined ? checkSuggestions : []), resumeSuggestion],
     'in-doubt': stop.canRepair
-      ? [suggest`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resumeHint]
+      ? [suggest`let dcosctl repair it:  dcosctl run resolve ${stop.part} --as repair --reason '…'`, resumeSuggestion]
       : [
           suggest`if you see on the node that the step was completed:  dcosctl run resolve ${stop.part} --as done --reason '…'`,
           suggest`or if it was not:  dcosctl run resolve ${stop.part} --as not-done --reason '…'`,
-          resumeHint,
+          resumeSuggestion,
         ],
-    budget: [suggest`see which nodes failed:  dcosctl run show`, resumeHint],
-    'claim-lost': [suggest`see who holds the lock:  dcosctl status`, resumeHint],
+    budget: [suggest`see which nodes failed:  dcosctl run show`, resumeSuggestion],
+    'claim-lost': [suggest`see who holds the lock:  dcosctl status`, resumeSuggestion],
     interrupted: [suggest`continue:  dcosctl run resume`],
   }
   // For a step in doubt, the suggestion is the command that is printed below anyway.
   const isRemedySuperseded =
     hasDiagnosis && !abandonsRun(stop.remedy) && (serviceChecks.includes(checkName) || pointsToOverview(stop.remedy))
-  const remedies = stop.remedy === undefined || stop.why === 'in-doubt' || isRemedySuperseded ? [] : [stop.remedy]
+  const fixes = stop.remedy === undefined || stop.why === 'in-doubt' || isRemedySuperseded ? [] : [stop.remedy]
   const rollback = suggestRollback(runState)
-  return [...remedies, ...agentHints.next, ...hintsByReason[stop.why], ...(rollback ? [rollback] : []), abandonHint]
+  return [...fixes, ...agentSuggestions.next, ...hintsByReason[stop.why], ...(rollback ? [rollback] : []), abandonStep]
 }
 
 /** The checks that keep a second master from going down while one is out of ZooKeeper's or Mesos' quorum. */
@@ -216,7 +216,7 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState:
   const isServiceLeftDown = [...blocks.values()].includes('open')
   const errorCode = stop.why === 'interrupted' ? 'INTERRUPTED' : 'FAILED'
   const { message, state, again } = getFailureTexts(plan)
-  const next = [
+  const suggestions = [
     ...(stop.stillRuns ?? []),
     ...(stop.remedy === undefined ? [] : [stop.remedy]),
     suggest`then ${again.args[1] === 'status' ? 'look' : 'try'} again:  ${again} ${formatRetryFlags(plan)}`,
@@ -224,8 +224,8 @@ function failedError({ stop }: Extract<RunOutcome, { run: 'failed' }>, runState:
   return new DcosctlError(errorCode, {
     what: `${message}: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: isServiceLeftDown ? leftDown : state,
-    next,
-    brief: { what: describeStop(message, stop, runState), next: next.slice(0, maxNextSteps) },
+    next: suggestions,
+    briefError: { what: describeStop(message, stop, runState), next: suggestions.slice(0, maxNextSteps) },
   })
 }
 
@@ -237,7 +237,7 @@ function formatRetryFlags(plan: Plan): ShellCommand[] {
   if (!getRunbookTraits(plan).isBackup) return []
   const methodFlags = listTopLevelSteps(plan)
     .flatMap(({ action }) => ('way' in action ? [action.way] : []))
-    .flatMap(method => (method === 'files' ? [] : shell`--way ${String(method)}`))
+    .flatMap(backupMethod => (backupMethod === 'files' ? [] : shell`--way ${String(backupMethod)}`))
   return [...methodFlags, ...formatAcceptFlags(plan.accepted)]
 }
 
@@ -256,12 +256,12 @@ function describeNodeStates(runState: RunState): string {
   const rollingParts = listRollingParts(plan)
   const sentences = rollingParts.flatMap(({ id, title }) => {
     const laneEntries = [...(rollings.get(id)?.lanes ?? [])]
-    const listNodes = (status: string) => laneEntries.filter(([, lane]) => lane.is === status).map(([node]) => node)
-    const done = listNodes('finished')
-    const unfinished = [...listNodes('stopped'), ...listNodes('under-way')]
+    const nodesIn = (status: string) => laneEntries.filter(([, lane]) => lane.is === status).map(([node]) => node)
+    const done = nodesIn('finished')
+    const unfinished = [...nodesIn('stopped'), ...nodesIn('under-way')]
     if (done.length + unfinished.length === 0) return []
-    const nodeGroups = Object.entries({ done, unfinished, gone: listNodes('dropped'), untouched: listNodes('waiting') })
-    const groupTexts = nodeGroups
+    const nodesByStatus = Object.entries({ done, unfinished, gone: nodesIn('dropped'), untouched: nodesIn('waiting') })
+    const groupTexts = nodesByStatus
       .filter(([, nodes]) => nodes.length > 0)
       .map(([statusLabel, nodes]) => `${statusLabel}: ${formatNodes(nodes)}`)
     return [`${title} ${groupTexts.join('; ')}.`]

@@ -61,14 +61,14 @@ export async function showOrRunPlan(
   await refuseIfSettingsChanged(ctx, plan)
   // The window is no part of a saved plan, which may run on another night.
   const { until = 'none' } = flags
-  const shownPlan = addNotes(plan, until === 'none' ? [] : [stopNote(describeWindowEnd(until))])
+  const planWithWindowNote = addNotes(plan, until === 'none' ? [] : [stopNote(describeWindowEnd(until))])
   if (flags.plan) {
-    command.printResult(formatPlan(shownPlan, { isVerbose: isVerbose() }))
+    command.printResult(formatPlan(planWithWindowNote, { isVerbose: isVerbose() }))
     await warnOfDeployments(ctx, plan, command.printNote)
     if (flags.out) await savePlan(flags.out, plan)
-    return toPlanJson(shownPlan)
+    return toPlanJson(planWithWindowNote)
   }
-  await confirmPlan(shownPlan, flags.confirm)
+  await confirmPlan(planWithWindowNote, flags.confirm)
   await beforeRun?.()
   return reportRun(command, ctx, await offerRepairAndResume(ctx, await startRun(ctx, plan, flags), flags))
 }
@@ -82,20 +82,20 @@ export async function reportRun(
   const { outcome } = result
   const isPausedByFailure = outcome.run === 'paused' && ['gate', 'step', 'budget'].includes(outcome.stop.why)
   const diagnosis = isPausedByFailure ? await command.diagnosePause?.(ctx) : undefined
-  const report = buildRunReport({ ...result, diagnosis })
-  const json = command.report(report)
-  await notifyOfRun(ctx.file, { run: result.run, plan: result.state.plan, status: outcome.run, error: report.error })
-  return json
+  const runReport = buildRunReport({ ...result, diagnosis })
+  const jsonOutput = command.report(runReport)
+  await notifyOfRun(ctx.file, { run: result.run, plan: result.state.plan, status: outcome.run, error: runReport.error })
+  return jsonOutput
 }
 
 /** Warns that a plan that looks fine would wait at its first check. An upgrade's plan already says so itself. */
 async function warnOfDeployments(
   ctx: ClusterContext,
   { stages, madeFrom }: DcosPlan,
-  printWarning: (text: string) => void,
+  printWarning: (warning: string) => void,
 ): Promise<void> {
-  const willWait = stages[0]?.parts.some(part => part.kind === 'gate' && part.check.ask === 'no-deployments')
-  if (!willWait || madeFrom?.command === 'upgrade') return
+  const waitsForDeployments = stages[0]?.parts.some(part => part.kind === 'gate' && part.check.ask === 'no-deployments')
+  if (!waitsForDeployments || madeFrom?.command === 'upgrade') return
   const verdict = await noDeploymentsCheck({ ask: 'no-deployments' }, ctx, new AbortController().signal).catch(
     () => undefined,
   )

@@ -11,22 +11,22 @@ import { type RunState, replayRunEvents } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import type { LoadedRun } from './find-run.ts'
 
-export const createGateOverrideByCurrentUser = (state: RunState, gateId: string, reason: string): RunEvent =>
-  createOverrideGateEvent(state, gateId, formatUserAtHost(), reason)
+export const createGateOverrideByCurrentUser = (runState: RunState, gateId: string, reason: string): RunEvent =>
+  createOverrideGateEvent(runState, gateId, formatUserAtHost(), reason)
 
 /**
  * Returns the event for `run resolve`.
  * @throws RunRefusedError; DcosctlError REFUSED for a step that can't repair anything
  */
 export function createValidatedResolveStepEvent(
-  state: RunState,
+  runState: RunState,
   stepId: string,
   resolution: StepResolution,
-  operator: string,
+  userAtHost: string,
   reason: string,
 ): RunEvent {
-  const event = createResolveStepEvent(state, stepId, resolution, operator, reason)
-  if (resolution !== 'repair' || findStep(state.plan, stepId)?.action.do === 'upgrade-node') return event
+  const resolveEvent = createResolveStepEvent(runState, stepId, resolution, userAtHost, reason)
+  if (resolution !== 'repair' || findStep(runState.plan, stepId)?.action.do === 'upgrade-node') return resolveEvent
   throw refusedError(
     `${stepId} has nothing that dcosctl can repair.`,
     suggest`say whether it was completed:  dcosctl run resolve ${stepId} --as done|not-done --reason '…'`,
@@ -40,7 +40,7 @@ export function createValidatedResolveStepEvent(
  */
 export async function journalOperatorDecision(
   { run, folder, state: loadedState }: LoadedRun,
-  buildDecisionEvent: (state: RunState, operator: string) => RunEvent,
+  buildDecisionEvent: (runState: RunState, userAtHost: string) => RunEvent,
 ): Promise<RunEvent> {
   assertPaused(run, loadedState)
   const journal = await openJournal(folder, systemClock)

@@ -40,18 +40,18 @@ interface RunRow {
   readonly lastAt: string | undefined
 }
 
-export const toRunTableRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
-  runs.map(listedRun => {
+export const toRunTableRows = (listedRuns: readonly ListedRun[]): readonly RunRow[] =>
+  listedRuns.map(listedRun => {
     if ('neverBegan' in listedRun) return { run: listedRun.run, status: 'not started', title: '', lastAt: undefined }
-    if ('unreadable' in listedRun)
+    if ('readError' in listedRun)
       return { run: listedRun.run, status: 'unreadable', title: listedRun.reason, lastAt: undefined }
     const { status, plan } = listedRun.state
-    const taken = status.is === 'failed' && hasRunTakenBackup(listedRun.state) ? ' The backup is complete, but' : ''
-    const stopSuffix = status.is === 'paused' || status.is === 'failed' ? `${taken} ${status.stop.reason}` : ''
+    const takenText = status.is === 'failed' && hasRunTakenBackup(listedRun.state) ? ' The backup is complete, but' : ''
+    const stopReasonText = status.is === 'paused' || status.is === 'failed' ? `${takenText} ${status.stop.reason}` : ''
     return {
       run: listedRun.run,
       status: getRunStatusLabel(listedRun.state),
-      title: `${plan.title}.${stopSuffix}`,
+      title: `${plan.title}.${stopReasonText}`,
       lastAt: listedRun.lastAt,
     }
   })
@@ -66,24 +66,24 @@ export function getRunStatusLabel({ status, drivers }: RunState): string {
   return status.is === 'running' && isProcessDead ? 'interrupted' : status.is
 }
 
-export function formatRunTable(runs: readonly RunRow[], useColours: boolean): string {
+export function formatRunTable(runRows: readonly RunRow[], useColours: boolean): string {
   const formatStatus = (status: string): string => {
     if (status === 'finished') return colourize.green(status, useColours)
     return status === 'paused' ? colourize.red(status, useColours) : status
   }
-  const rows = runs.map(({ run, status, title }) => [run, formatStatus(status), title])
-  return formatTable(['run', 'status', 'what'], rows, [23, 11], useColours)
+  const tableRows = runRows.map(({ run, status, title }) => [run, formatStatus(status), title])
+  return formatTable(['run', 'status', 'what'], tableRows, [23, 11], useColours)
 }
 
 /**
  * Suggests a new backup after an upgrade, since ZooKeeper and Mesos files fit only the version that wrote them. Also
  * suggests restoring deleted apps, which the next backup would lack.
  */
-function listFollowUpSuggestions(runName: string, state: RunState): readonly Suggestion[] {
-  const deletedApps = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
-  const backupName = hasRunTakenBackup(state) ? runName : 'latest'
-  const { installsDcosVersion, followUps = [] } = getRunbookTraits(state.plan)
-  const goneNodes = listGoneNodes(state)
+function listFollowUpSuggestions(runName: string, runState: RunState): readonly Suggestion[] {
+  const deletedApps = [...runState.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
+  const backupName = hasRunTakenBackup(runState) ? runName : 'latest'
+  const { installsDcosVersion, followUpSuggestions = [] } = getRunbookTraits(runState.plan)
+  const goneNodes = listGoneNodes(runState)
   return [
     ...(goneNodes.length > 0
       ? [
@@ -93,8 +93,8 @@ function listFollowUpSuggestions(runName: string, state: RunState): readonly Sug
     ...(deletedApps.length > 0
       ? [suggest`restore ${formatShortList(deletedApps)}:  dcosctl restore ${backupName} --only marathon`]
       : []),
-    ...(installsDcosVersion && findBackupAfterMasterUpgrade(state) === undefined ? [takeNewBackupSuggestion] : []),
-    ...followUps,
+    ...(installsDcosVersion && findBackupAfterMasterUpgrade(runState) === undefined ? [takeNewBackupSuggestion] : []),
+    ...followUpSuggestions,
   ]
 }
 
@@ -136,16 +136,16 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
   const unfinishedWork = outcome.run === 'abandoned' ? listUnfinishedWork(state) : listNodesOutOfService(state)
   const runningStepNotes = explainRunningSteps(runningSteps ?? { steps: [], unknown: [] })
   const goneNodes = listGoneNodes(state)
-  const secondBackup = findBackupAfterMasterUpgrade(state)
+  const secondBackupName = findBackupAfterMasterUpgrade(state)
   const runWarnings = collectRunWarnings(state)
-  const hosts = listHostChanges(state)
+  const hostChanges = listHostChanges(state)
   const reportLines = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
     ...(swapText?.split('\n') ?? []),
-    ...formatHostChanges(hosts),
+    ...formatHostChanges(hostChanges),
     ...describeSavedIamDatabase(state),
     ...(state.plan.reportNotes ?? []).map(parseStoredSuggestion),
-    ...unfinishedWork.map(work => work.state),
+    ...unfinishedWork.map(unfinishedItem => unfinishedItem.state),
     ...(goneNodes.length > 0
       ? [
           `Left the run, because Mesos has marked ${goneNodes.length === 1 ? 'it' : 'them'} gone: ${formatShortList(goneNodes)}.`,
@@ -153,21 +153,21 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
       : []),
     ...buildMaintenanceNotes([...state.inMaintenance]),
     ...runningStepNotes.state,
-    ...(secondBackup === undefined ? [] : [`Backup ${secondBackup} has the upgraded masters.`]),
+    ...(secondBackupName === undefined ? [] : [`Backup ${secondBackupName} has the upgraded masters.`]),
     ...runWarnings.text,
   ]
   const outcomeSuggestions =
     outcome.run === 'finished'
       ? listFollowUpSuggestions(run, state)
-      : [...runningStepNotes.suggestions, ...unfinishedWork.map(work => work.suggestion)]
+      : [...runningStepNotes.suggestions, ...unfinishedWork.map(unfinishedItem => unfinishedItem.suggestion)]
   const allSuggestions = uniqueSuggestions([...runWarnings.suggestions, ...outcomeSuggestions])
   // What an abandoned run leaves undone is a list of duties, and is never cut.
   const nextSteps = outcome.run === 'finished' ? allSuggestions.slice(0, maxNextSteps) : allSuggestions
   const suggestionLines = nextSteps.length > 0 ? ['Try this:', ...formatBulletPoints(nextSteps)] : []
-  const text = error ? '' : [...reportLines.flatMap(wrapProse), ...suggestionLines].join('\n')
+  const reportText = error ? '' : [...reportLines.flatMap(wrapProse), ...suggestionLines].join('\n')
   const stopField = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {
-    text,
+    text: reportText,
     json: {
       run,
       status: outcome.run,
@@ -175,8 +175,8 @@ export function buildRunReport(runResult: RunResultWithDetails): CommandReport<R
       ...missedNodesField,
       ...(goneNodes.length > 0 && { dropped: goneNodes }),
       ...(runningSteps && { running: runningSteps }),
-      ...(hosts.length > 0 && { hosts }),
-      ...(secondBackup !== undefined && { secondBackup }),
+      ...(hostChanges.length > 0 && { hosts: hostChanges }),
+      ...(secondBackupName !== undefined && { secondBackup: secondBackupName }),
       ...(runWarnings.warnings.length > 0 && { warnings: runWarnings.warnings }),
     },
     error,
@@ -189,7 +189,7 @@ export function formatLostRunLockReleased(runName: string, runningSteps: Running
   return [
     suggest`The lock of run ${runName} is released. See what it has left:  dcosctl status`,
     suggest`See what the run has changed:  dcosctl backup diff latest`,
-    ...state.flatMap(line => wrapText(line, defaultWrapColumns)),
+    ...state.flatMap(stateLine => wrapText(stateLine, defaultWrapColumns)),
     ...(suggestions.length > 0 ? ['Try this:', ...formatBulletPoints(suggestions)] : []),
   ].join('\n')
 }
@@ -221,46 +221,46 @@ export function toRunJson({ run, state, startedAt, lastAt }: LoadedRun) {
 /** Formats a run for `run show`. `progressText` is a line that says how far the run is, if that is known. */
 export function formatRunDetails({ run, state, startedAt, lastAt }: LoadedRun, progressText?: string): string {
   const elapsedSeconds = (Date.parse(lastAt) - Date.parse(startedAt)) / 1000
-  const lastDriver = state.drivers.at(-1)
+  const lastRunProcess = state.drivers.at(-1)
   const resumeCount = state.drivers.length - 1
-  const lines = [
+  const reportLines = [
     state.plan.title,
     `Run ${run}: ${getRunStatusLabel(state)}. Started ${startedAt}, last activity ${formatDuration(elapsedSeconds)} later.`,
-    `Run by ${lastDriver?.user} on ${lastDriver?.host}${resumeCount === 0 ? '' : `, resumed ${resumeCount === 1 ? 'once' : `${resumeCount} times`}`}.`,
+    `Run by ${lastRunProcess?.user} on ${lastRunProcess?.host}${resumeCount === 0 ? '' : `, resumed ${resumeCount === 1 ? 'once' : `${resumeCount} times`}`}.`,
   ]
-  if (progressText !== undefined) lines.push(`${progressText}.`)
+  if (progressText !== undefined) reportLines.push(`${progressText}.`)
   if (state.status.is === 'paused' || state.status.is === 'failed')
-    lines.push(...wrapProse(`Stopped at ${state.status.stop.part}: ${state.status.stop.reason}`))
+    reportLines.push(...wrapProse(`Stopped at ${state.status.stop.part}: ${state.status.stop.reason}`))
   if (state.status.is === 'finished')
-    lines.push(...(state.status.behind ?? []).map(({ node, saw }) => `Joined meanwhile: ${node} ${saw}.`))
+    reportLines.push(...(state.status.behind ?? []).map(({ node, saw }) => `Joined meanwhile: ${node} ${saw}.`))
   for (const stage of state.plan.stages) {
-    lines.push('', stage.title, ...stage.parts.flatMap(part => partLines(part, state)))
+    reportLines.push('', stage.title, ...stage.parts.flatMap(part => partLines(part, state)))
   }
   const suggestions = listNextSuggestions(state)
-  if (suggestions.length > 0) lines.push('', 'Try this:', ...formatBulletPoints(suggestions))
-  return lines.join('\n')
+  if (suggestions.length > 0) reportLines.push('', 'Try this:', ...formatBulletPoints(suggestions))
+  return reportLines.join('\n')
 }
 
 /**
  * Returns commands for continuing a paused or interrupted run. A backup gets none: backups are never continued, and the
  * next one cleans up.
  */
-function listNextSuggestions(state: RunState): readonly Suggestion[] {
-  if (state.status.is === 'paused') return suggestForPausedRun(state.status.stop, state)
-  return getRunStatusLabel(state) === 'interrupted' && state.plan.onFailure === 'pause'
+function listNextSuggestions(runState: RunState): readonly Suggestion[] {
+  if (runState.status.is === 'paused') return suggestForPausedRun(runState.status.stop, runState)
+  return getRunStatusLabel(runState) === 'interrupted' && runState.plan.onFailure === 'pause'
     ? [suggest`continue it:  dcosctl run resume`]
     : []
 }
 
-function partLines(part: PlanPart, state: RunState): readonly string[] {
-  if (part.kind !== 'rolling') return lanePartLines(part, state, '  ')
-  const rollingState = state.rollings.get(part.id)
+function partLines(part: PlanPart, runState: RunState): readonly string[] {
+  if (part.kind !== 'rolling') return lanePartLines(part, runState, '  ')
+  const rollingState = runState.rollings.get(part.id)
   return part.lanes.flatMap(({ node, parts }) => {
     const laneState = rollingState?.lanes.get(node)
     const reasonText = laneState && laneState.is !== 'waiting' ? ` (${laneState.because})` : ''
     const childLines =
       laneState?.is === 'stopped' || laneState?.is === 'under-way'
-        ? parts.flatMap(lanePart => lanePartLines(lanePart, state, '      '))
+        ? parts.flatMap(lanePart => lanePartLines(lanePart, runState, '      '))
         : []
     return [`  ${mark(laneState?.is ?? 'waiting')} ${node}${reasonText}`, ...childLines]
   })
@@ -274,7 +274,7 @@ function lanePartLines(part: LanePart, state: RunState, indent: string): readonl
   return [`${indent}${mark(partStatus)} ${part.id}: ${part.title}`]
 }
 
-const mark = (status: string): string =>
+const mark = (partStatus: string): string =>
   ({
     finished: '+',
     passed: '+',
@@ -285,7 +285,7 @@ const mark = (status: string): string =>
     failed: '!',
     'in-doubt': '?',
     unwell: '!',
-  })[status] ?? '.'
+  })[partStatus] ?? '.'
 
 const listGoneNodes = ({ dropped, inMaintenance }: RunState): readonly string[] =>
   [...dropped.keys()].filter(node => !inMaintenance.has(node))

@@ -42,14 +42,14 @@ import { listAgentsInPlan } from './membership.ts'
 interface ContinueMode {
   readonly mode: ResumeOrAdopt
   /** The operator's decisions, to journal before the run continues. */
-  readonly decisions: readonly RunEvent[]
+  readonly decisionEvents: readonly RunEvent[]
   journal(runFolder: string): Promise<JournalFile>
-  goOn(state: RunState, enginePorts: EnginePorts): Promise<RunOutcome>
+  goOn(runState: RunState, enginePorts: EnginePorts): Promise<RunOutcome>
 }
 
 const resumeMode: ContinueMode = {
   mode: 'resume',
-  decisions: [],
+  decisionEvents: [],
   journal: runFolder => openJournal(runFolder, systemClock),
   goOn: executeResumedRun,
 }
@@ -61,10 +61,10 @@ const resumeMode: ContinueMode = {
 export async function resumeRun(
   ctx: ClusterContext,
   loadedRun: LoadedRun,
-  decisions: readonly RunEvent[],
+  decisionEvents: readonly RunEvent[],
   flags: RunDisplayFlags,
 ): Promise<RunResultWithDetails> {
-  return continueRun(ctx, loadedRun, flags, { ...resumeMode, decisions })
+  return continueRun(ctx, loadedRun, flags, { ...resumeMode, decisionEvents })
 }
 
 /**
@@ -109,22 +109,22 @@ async function continueRun(
   ctx: ClusterContext,
   { run, folder, state: loadedState }: LoadedRun,
   flags: RunDisplayFlags,
-  { mode, decisions, journal: openRunJournal, goOn }: ContinueMode,
+  { mode, decisionEvents, journal: openRunJournal, goOn }: ContinueMode,
 ): Promise<RunResultWithDetails> {
   await assertJournalIsPrivate(folder)
-  const state = validateState(loadedState)
-  const { plan } = state
+  const runState = validateState(loadedState)
+  const { plan } = runState
   addPlanNodesToContext(ctx, plan)
-  if (goOn === executeResumedRun && !getFinalOutcome(state)) await refuseIfSettingsChanged(ctx, plan)
-  const interruption = listenForInterrupts()
+  if (goOn === executeResumedRun && !getFinalOutcome(runState)) await refuseIfSettingsChanged(ctx, plan)
+  const interrupts = listenForInterrupts()
   let lockAndSession: LockWithZookeeperSession
   try {
-    lockAndSession = await lockAgain(ctx, plan.lock, folder, run, mode, getFinalOutcome(state) !== undefined, plan)
+    lockAndSession = await lockAgain(ctx, plan.lock, folder, run, mode, getFinalOutcome(runState) !== undefined, plan)
   } catch (error) {
-    interruption.off()
-    if (!(error instanceof LockNotHeldError && getFinalOutcome(state))) throw error
+    interrupts.off()
+    if (!(error instanceof LockNotHeldError && getFinalOutcome(runState))) throw error
     throw refusedError(
-      `Run ${run} is ${state.status.is}, and its lock is released. There is nothing to continue.`,
+      `Run ${run} is ${runState.status.is}, and its lock is released. There is nothing to continue.`,
       suggest`see all runs:  dcosctl run list`,
     )
   }
@@ -135,11 +135,11 @@ async function continueRun(
     // Open the journal only once we hold the lock: opening cuts off an incomplete last line, which a live process may
     // still be writing.
     journal = await openRunJournal(folder)
-    await journal.append(decisions)
+    await journal.append(decisionEvents)
     const replayedState = replayRunEvents((await readJournal(folder)).map(({ event }) => event))
-    current = replayedState ? validateState(replayedState) : state
+    current = replayedState ? validateState(replayedState) : runState
   } catch (error) {
-    interruption.off()
+    interrupts.off()
     await heldLock
       .release('waits')
       .catch(releaseError => process.emitWarning(`The run can't be marked as paused: ${errorMessage(releaseError)}`))
@@ -147,21 +147,21 @@ async function continueRun(
     await journal?.close()
     throw error
   }
-  const outcome = getFinalOutcome(current)
-  if (outcome) {
+  const finalOutcome = getFinalOutcome(current)
+  if (finalOutcome) {
     // The run ended, but its process died before it released the lock.
-    interruption.off()
+    interrupts.off()
     try {
       await heldLock.release('ended')
     } finally {
       await session?.close()
       await journal.close()
     }
-    return { run, outcome, state: current, onlyReleased: true }
+    return { run, outcome: finalOutcome, state: current, onlyReleased: true }
   }
   return addSettingsDriftAndRunningSteps(
     ctx,
-    await executeRunAndReleaseLock(ctx, journal, session, heldLock, flags, interruption, ports => goOn(current, ports)),
+    await executeRunAndReleaseLock(ctx, journal, session, heldLock, flags, interrupts, ports => goOn(current, ports)),
   )
 }
 
@@ -216,14 +216,14 @@ async function lockAgain(
 }
 
 /** Validates every value that nodes will execute, because a half-done run can't be planned again. */
-function validateState(state: RunState): CheckedState {
+function validateState(runState: RunState): CheckedState {
   try {
-    return { ...state, run: runNameSchema.parse(state.run), plan: parsePlan(state.plan) }
+    return { ...runState, run: runNameSchema.parse(runState.run), plan: parsePlan(runState.plan) }
   } catch (error) {
     throw refusedError(
-      `The journal of run ${state.run} is not used: ${errorMessage(error)}.`,
+      `The journal of run ${runState.run} is not used: ${errorMessage(error)}.`,
       'continue with the version of dcosctl that started it',
-      suggest`if that is impossible, release the lock:  dcosctl run abandon ${state.run} --lost --reason …`,
+      suggest`if that is impossible, release the lock:  dcosctl run abandon ${runState.run} --lost --reason …`,
     )
   }
 }
@@ -245,9 +245,9 @@ function addPlanNodesToContext(ctx: ClusterContext, plan: DcosPlan): void {
   }
   addChangingMembers(ctx, plan)
   if (getRunbookTraits(plan).replacesMasters) allowAcceptedMachines(ctx, plan.accepted)
-  const agents = [...listAgentsInPlan(plan), ...listAgentsInRecovery(plan)]
-  ctx.addAgents(agents.map(({ node, address }) => ({ name: node, address })))
-  for (const { node, address } of agents) ctx.plannedNames?.set(address, node)
+  const plannedAgents = [...listAgentsInPlan(plan), ...listAgentsInRecovery(plan)]
+  ctx.addAgents(plannedAgents.map(({ node, address }) => ({ name: node, address })))
+  for (const { node, address } of plannedAgents) ctx.plannedNames?.set(address, node)
 }
 
 /**
@@ -259,8 +259,8 @@ export async function markJournalAbandoned(
   { drivers, status }: RunState,
   reason: string,
 ): Promise<boolean> {
-  const lastDriver = drivers.at(-1)
-  if (status.is === 'running' && lastDriver?.host === whoami().host && isProcessAlive(lastDriver.pid)) return false
+  const lastProcess = drivers.at(-1)
+  if (status.is === 'running' && lastProcess?.host === whoami().host && isProcessAlive(lastProcess.pid)) return false
   const journal = await openJournal(runFolder, systemClock)
   await journal.append([{ event: 'run-abandoned', by: formatUserAtHost(), reason }]).finally(() => journal.close())
   return true

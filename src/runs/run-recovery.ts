@@ -66,10 +66,10 @@ async function findBackup(
   flags: RecoverFlags,
   acceptedRisks: readonly AcceptedRisk[],
 ) {
-  const location = await findStoreThatHasBackup(baseCtx, backupName, flags.store)
-  const store = location?.store ?? flags.store
+  const backupLocation = await findStoreThatHasBackup(baseCtx, backupName, flags.store)
+  const store = backupLocation?.store ?? flags.store
   const ctx = getContextForStore(baseCtx, store)
-  return { ctx, store, ...(await loadTrustedBackup(ctx, location?.backup ?? backupName, acceptedRisks)) }
+  return { ctx, store, ...(await loadTrustedBackup(ctx, backupLocation?.backup ?? backupName, acceptedRisks)) }
 }
 
 async function planAndRunRecovery(
@@ -96,12 +96,12 @@ async function planAndRunRecovery(
     const basePlan = await planRecovery(ctx, manifest, {
       ...request,
       oldAddresses: editedConfig?.oldAddresses,
-      forApplications: toApplicationChoices(flags),
+      applicationChoices: toApplicationChoices(flags),
     })
     if (!flags.plan) await retryAfterReleasingStaleLock(baseCtx, () => refuseWhileLocked(baseCtx))
     const plan = {
       ...basePlan,
-      notes: [...backupCheck.warnings, ...(editedConfig ? [editedConfig.note] : []), ...basePlan.notes],
+      notes: [...backupCheck.warnings, ...(editedConfig ? [editedConfig.planNote] : []), ...basePlan.notes],
       accepted: [...accepted, ...backupCheck.accepted, ...basePlan.accepted],
     }
     // The file is written before the run starts, because `run resume` finds the masters by it.

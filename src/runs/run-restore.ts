@@ -28,9 +28,9 @@ export async function runRestore(
   command: BaseCommand,
   source: string | undefined,
   flags: RestoreFlags & PlanRunFlags & ConfigFlag,
-  givenFlags: readonly string[],
+  typedFlagNames: readonly string[],
 ): ReturnType<typeof showOrRunPlan> {
-  const savedPlan = source?.endsWith('.json') && (await readSavedPlanForCommand(source, 'restore', givenFlags))
+  const savedPlan = source?.endsWith('.json') && (await readSavedPlanForCommand(source, 'restore', typedFlagNames))
   return withCluster(flags, async ctx => {
     // Planning would fail less clearly, as for lack of a leader.
     await refuseIfSettingsChanged(ctx)
@@ -48,15 +48,15 @@ export async function runRestore(
       throw error
     })
     if (!flags.plan) await retryAfterReleasingStaleLock(ctx, () => refuseWhileRunIsActiveOrPaused(ctx))
-    const hasWork = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
-    if (!hasWork) await printHint()
+    const hasSteps = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
+    if (!hasSteps) await printHint()
     // Without a prompt the plan is not printed, so say what is lost and which servers are about to change.
     const warnings = formatPlanWarnings(plan)
     if (warnings.length > 0 && !flags.plan && !willPromptForConfirmation(flags.confirm))
       command.printNote([...warnings, ''].join('\n'))
     const from = plan.madeFrom
     // Another cluster's store gets no record.
-    if (!hasWork || from?.command !== 'restore' || from.backup === null || from.otherCluster !== undefined)
+    if (!hasSteps || from?.command !== 'restore' || from.backup === null || from.otherCluster !== undefined)
       return showOrRunPlan(command, ctx, plan, flags)
     return showOrRunRestorePlan(command, ctx, plan, flags, { ...from, backup: from.backup })
   })
@@ -75,7 +75,7 @@ export function showOrRunRestorePlan(
   // Failing to write the record is only a warning, because a restore must work with read-only credentials.
   const recordInStore = async (storeName: string) =>
     recordBackupUsedForRestore(await getContextForStore(ctx, storeName).store(), plan.cluster.name, backup, only)
-  const recordRestore = async () => {
+  const recordInAllStores = async () => {
     await beforeRun?.()
     await recordInStore(store ?? mainStoreName).catch(error =>
       command.printNote(
@@ -84,10 +84,10 @@ export function showOrRunRestorePlan(
     )
     // Ignore failures in the other stores, which are often the reason for using this one. `backup copy` adds the
     // record to them later.
-    const otherStores = listStoreNames(ctx).filter(storeName => storeName !== (store ?? mainStoreName))
-    await Promise.allSettled(otherStores.map(name => withStoreTimeLimit(recordInStore(name), otherStoresTimeoutMs)))
+    const otherStoreNames = listStoreNames(ctx).filter(storeName => storeName !== (store ?? mainStoreName))
+    await Promise.allSettled(otherStoreNames.map(name => withStoreTimeLimit(recordInStore(name), otherStoresTimeoutMs)))
   }
-  return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, retentionNote] }, flags, recordRestore)
+  return showOrRunPlan(command, ctx, { ...plan, notes: [...plan.notes, retentionNote] }, flags, recordInAllStores)
 }
 
 const otherStoresTimeoutMs = 5000

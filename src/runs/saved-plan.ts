@@ -28,15 +28,15 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   writeStderr(`${suggest`Saved the plan to ${path}. Run it with:  dcosctl ${commandName} ${path} ${installFlag}`}\n`)
 }
 
-const getKafkaBrokers = (madeFrom: PlanCommandLineOptions | undefined): string | undefined =>
-  madeFrom?.command === 'restore' ? madeFrom.kafkaBrokers : undefined
+const getKafkaBrokers = (planOptions: PlanCommandLineOptions | undefined): string | undefined =>
+  planOptions?.command === 'restore' ? planOptions.kafkaBrokers : undefined
 
-const getCommandName = (madeFrom: PlanCommandLineOptions | undefined): 'upgrade' | 'restore' =>
-  madeFrom === undefined || madeFrom.command === 'restore' ? 'restore' : 'upgrade'
+const getCommandName = (planOptions: PlanCommandLineOptions | undefined): 'upgrade' | 'restore' =>
+  planOptions === undefined || planOptions.command === 'restore' ? 'restore' : 'upgrade'
 
 /** A plan file alone never makes dcosctl run a command: the plan is made again with the one that the operator gives. */
-const needsInstallCommand = (madeFrom: PlanCommandLineOptions | undefined): boolean =>
-  madeFrom?.command === 'upgrade-ensemble' && madeFrom.archive === null
+const needsInstallCommand = (planOptions: PlanCommandLineOptions | undefined): boolean =>
+  planOptions?.command === 'upgrade-ensemble' && planOptions.archive === null
 
 export interface SavedPlan {
   readonly path: string
@@ -106,37 +106,37 @@ const flagsAllowedWithPlanFile: ReadonlySet<string> = new Set([
 export async function readSavedPlanForCommand(
   path: string,
   commandName: 'upgrade' | 'restore',
-  givenFlags: readonly string[],
+  typedFlagNames: readonly string[],
 ): Promise<SavedPlan> {
   const plan = await readPlanFile(path, commandName)
-  const [madeFrom, ...alternativeOptions] = inferPlanCommandLineOptions(plan)
+  const [planOptions, ...alternativeOptions] = inferPlanCommandLineOptions(plan)
   // 0.1.0 also saved restores that had nothing to do, and ran them.
   const doesNothing = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
-  if (!madeFrom && doesNothing && commandName === 'restore') return { path, plan, madeFrom: [] }
-  if (!madeFrom)
+  if (!planOptions && doesNothing && commandName === 'restore') return { path, plan, madeFrom: [] }
+  if (!planOptions)
     throw usageError(
       `${path} does not say which options it was made from.`,
       suggest`make a new plan:  dcosctl ${commandName} … --plan --out FILE`,
     )
-  if (getCommandName(madeFrom) !== commandName)
+  if (getCommandName(planOptions) !== commandName)
     throw usageError(
-      `${path} is a plan of dcosctl ${getCommandName(madeFrom)}.`,
-      suggest`run it:  dcosctl ${getCommandName(madeFrom)} ${path}`,
+      `${path} is a plan of dcosctl ${getCommandName(planOptions)}.`,
+      suggest`run it:  dcosctl ${getCommandName(planOptions)} ${path}`,
     )
-  const invalidFlags = givenFlags
+  const invalidFlags = typedFlagNames
     .filter(
-      flag =>
-        !flagsAllowedWithPlanFile.has(flag) &&
-        !(flag === 'kafka-brokers' && getKafkaBrokers(madeFrom) !== undefined) &&
-        !(flag === 'install-command' && needsInstallCommand(madeFrom)),
+      flagName =>
+        !flagsAllowedWithPlanFile.has(flagName) &&
+        !(flagName === 'kafka-brokers' && getKafkaBrokers(planOptions) !== undefined) &&
+        !(flagName === 'install-command' && needsInstallCommand(planOptions)),
     )
-    .map(flag => `--${flag}`)
+    .map(flagName => `--${flagName}`)
   if (invalidFlags.length > 0)
     throw usageError(
       `${invalidFlags.join(' and ')} can't be used with a saved plan, which holds its options.`,
       suggest`make another plan:  dcosctl ${commandName} … --plan --out FILE`,
     )
-  return { path, plan, madeFrom: [madeFrom, ...alternativeOptions] }
+  return { path, plan, madeFrom: [planOptions, ...alternativeOptions] }
 }
 
 /**
@@ -145,16 +145,16 @@ export async function readSavedPlanForCommand(
  */
 export async function replanAndCompare(
   ctx: ClusterContext,
-  { path, plan: saved, madeFrom }: SavedPlan,
+  { path, plan: savedPlan, madeFrom }: SavedPlan,
   installCommand?: string,
   kafkaBrokers?: string,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
-  const replanHint = suggest`make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
-  if (saved.cluster.id !== cluster.id) {
+  const replanSuggestion = suggest`make a new plan:  dcosctl ${getCommandName(madeFrom[0])} … --plan --out FILE`
+  if (savedPlan.cluster.id !== cluster.id) {
     throw refusedError(
-      `The plan is for another cluster: ${saved.cluster.name} (${saved.cluster.id}), not ${cluster.name} (${cluster.id}).`,
-      replanHint,
+      `The plan is for another cluster: ${savedPlan.cluster.name} (${savedPlan.cluster.id}), not ${cluster.name} (${cluster.id}).`,
+      replanSuggestion,
     )
   }
   if (needsInstallCommand(madeFrom[0]) && (installCommand ?? ctx.file.upgrade.installCommand) === undefined)
@@ -163,26 +163,26 @@ export async function replanAndCompare(
       suggest`give the same command again:  dcosctl upgrade ${path} --install-command '…'`,
     )
   requireTypedBrokers(ctx, getKafkaBrokers(madeFrom[0]), kafkaBrokers)
-  if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
+  if (madeFrom.length === 0) return { ...savedPlan, lock: 'none', stages: [] }
   let fewestDifferences: readonly string[] = []
   for (const planOptions of madeFrom) {
-    const planned = await planFrom(ctx, planOptions, saved, installCommand).catch((error: unknown) => {
+    const newPlan = await planFrom(ctx, planOptions, savedPlan, installCommand).catch((error: unknown) => {
       // No flag can be added to a saved plan.
       throw error instanceof DcosctlError && error.missingFlags.length > 0
-        ? error.withSuggestions([replanHint, ...error.next], [])
+        ? error.withSuggestions([replanSuggestion, ...error.next], [])
         : error
     })
-    const approvedPlan = omitStepsNewerThanSavedPlan(saved, planned)
+    const approvedPlan = omitStepsNewerThanSavedPlan(savedPlan, newPlan)
     const freshPlan = planOptions.command === 'restore' ? approvedPlan : await applyRolloutSettings(ctx, approvedPlan)
-    const found = listPlanDifferences(saved, freshPlan)
-    if (found.length === 0) return limitZnodeDeletionsToSavedPlan(saved, freshPlan)
-    if (fewestDifferences.length === 0 || found.length < fewestDifferences.length) fewestDifferences = found
+    const differences = listPlanDifferences(savedPlan, freshPlan)
+    if (differences.length === 0) return limitZnodeDeletionsToSavedPlan(savedPlan, freshPlan)
+    if (fewestDifferences.length === 0 || differences.length < fewestDifferences.length) fewestDifferences = differences
   }
-  const shownLines = fewestDifferences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
-  const hiddenCount = fewestDifferences.length - shownLines.length
+  const differenceLines = fewestDifferences.slice(0, maxShownDifferences).map(difference => `\n  ${difference}`)
+  const hiddenCount = fewestDifferences.length - differenceLines.length
   throw refusedError(
-    `The plan in ${path} no longer fits the cluster:${shownLines.join('')}${hiddenCount > 0 ? `\n  and ${hiddenCount} more differences` : ''}`,
-    replanHint,
+    `The plan in ${path} no longer fits the cluster:${differenceLines.join('')}${hiddenCount > 0 ? `\n  and ${hiddenCount} more differences` : ''}`,
+    replanSuggestion,
   )
 }
 
@@ -204,23 +204,23 @@ function requireTypedBrokers(ctx: ClusterContext, planBrokers: string | undefine
 
 async function planFrom(
   ctx: ClusterContext,
-  options: PlanCommandLineOptions,
+  planOptions: PlanCommandLineOptions,
   savedPlan: DcosPlan,
   installCommand: string | undefined,
 ): Promise<DcosPlan> {
   const { accepted } = savedPlan
-  if (options.command === 'restore') {
+  if (planOptions.command === 'restore') {
     const { planRestoreFromRequest } = await import('../operations/restore/plan-restore.ts')
-    return planRestoreFromRequest(ctx, options, accepted)
+    return planRestoreFromRequest(ctx, planOptions, accepted)
   }
   const { whoami } = await import('../cli/whoami.ts')
-  if (options.command === 'upgrade-ensemble') {
+  if (planOptions.command === 'upgrade-ensemble') {
     const { planEnsembleUpgrade } = await import('../operations/members/plan-upgrade.ts')
-    const { source: archive, sha512 } = options.archive ?? {}
-    return planEnsembleUpgrade(ctx, { to: options.to, archive, sha512, installCommand, accepted }, whoami().user)
+    const { source: archive, sha512 } = planOptions.archive ?? {}
+    return planEnsembleUpgrade(ctx, { to: planOptions.to, archive, sha512, installCommand, accepted }, whoami().user)
   }
   const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
   const withoutBundle = !listActionAndCheckNames(savedPlan).has('serve-bundle')
-  return planUpgrade(ctx, { scriptUrl: options.scriptUrl, accepted, savedPlan, withoutBundle }, whoami().user)
+  return planUpgrade(ctx, { scriptUrl: planOptions.scriptUrl, accepted, savedPlan, withoutBundle }, whoami().user)
 }

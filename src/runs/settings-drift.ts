@@ -16,10 +16,10 @@ import { findUpgradeScriptInPlan } from './membership.ts'
 type Setting = readonly [key: string, inRun: string | number, inFile: string | number]
 
 /** Returns a sentence for each setting in which a run's plan and the current cluster file differ. */
-export function describeSettingsDrift(state: RunState, clusterFile: ClusterFile): readonly string[] {
+export function describeSettingsDrift(runState: RunState, clusterFile: ClusterFile): readonly string[] {
   let plan: DcosPlan
   try {
-    plan = parsePlan(state.plan)
+    plan = parsePlan(runState.plan)
   } catch {
     // `run resume` explains a plan that this version can't read.
     return []
@@ -29,7 +29,7 @@ export function describeSettingsDrift(state: RunState, clusterFile: ClusterFile)
     ...scriptSettings(plan, clusterFile),
     ...agentSettings(plan, clusterFile),
     ...timeoutSettings(plan, clusterFile),
-    ...backupSettings(plan, state, clusterFile),
+    ...backupSettings(plan, runState, clusterFile),
   ]
     .filter(([, runValue, fileValue]) => runValue !== fileValue)
     .map(([key, inRun, inFile]) => `The run uses ${format(inRun)} as ${key}; the cluster file has ${format(inFile)}.`)
@@ -82,11 +82,11 @@ function timeoutSettings(plan: DcosPlan, clusterFile: ClusterFile): readonly Set
   return [...settingsByKey.values()]
 }
 
-function backupSettings(plan: DcosPlan, state: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
+function backupSettings(plan: DcosPlan, runState: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
   return listTopLevelSteps(plan)
     .flatMap((step): readonly Setting[] => {
       if (!('encryption' in step.action)) return []
-      if (state.steps.get(step.id)?.is === 'finished' || isOptionalStepFinishedOrFailed(step, state)) return []
+      if (runState.steps.get(step.id)?.is === 'finished' || isOptionalStepFinishedOrFailed(step, runState)) return []
       return [['encryption', [step.action.encryption].flat().join(', '), [encryption].flat().join(', ')]]
     })
     .slice(0, 1)

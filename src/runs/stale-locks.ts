@@ -16,14 +16,14 @@ import { abandonRun, releaseLockOfUnstartedRun } from './resume.ts'
  * Runs `work`. If a stale lock blocks it, releases the lock and tries again.
  * @throws the errors of `work`
  */
-export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, work: () => Promise<T>): Promise<T> {
+export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, operation: () => Promise<T>): Promise<T> {
   try {
-    return await work()
+    return await operation()
   } catch (error) {
     const lockError = error instanceof ClusterBusyError || error instanceof ClusterLockedError ? error : undefined
     const hasActiveProcess = lockError instanceof ClusterBusyError || lockError?.holder !== undefined
     if (!lockError?.claim || !(await releaseIfStale(ctx, lockError.claim, hasActiveProcess))) throw error
-    return work()
+    return operation()
   }
 }
 
@@ -31,16 +31,16 @@ export async function retryAfterReleasingStaleLock<T>(ctx: ClusterContext, work:
  * Releases the lock of a run that has ended or died. Returns false if its process is alive, or if the operator has to
  * decide what happens to the run.
  */
-async function releaseIfStale(ctx: ClusterContext, lockRecord: LockRecord, isDriven: boolean): Promise<boolean> {
+async function releaseIfStale(ctx: ClusterContext, lockRecord: LockRecord, isActive: boolean): Promise<boolean> {
   const { run, who } = lockRecord
   if (await hasRunReleasedDiskLock(ctx, run)) return releaseLockWithNewSession(ctx, run)
   const identity = whoami()
   // Check the pid only if the lock has an active process: after a reboot, another program may have that pid.
-  if (who.host !== identity.host || (isDriven && isProcessAlive(who.pid))) return false
+  if (who.host !== identity.host || (isActive && isProcessAlive(who.pid))) return false
   const runsFolder = getRunsFolder(process.env, ctx.file.cluster.name)
   if (!existsSync(getRunFolder(runsFolder, run))) return false
   const listedRun = await readRun(runsFolder, run)
-  if ('unreadable' in listedRun) return false
+  if ('readError' in listedRun) return false
   try {
     if ('neverBegan' in listedRun) await releaseLockOfUnstartedRun(ctx, listedRun.folder, run)
     else {

@@ -90,21 +90,21 @@ export async function startRun(
   const runName = createRunName(await getStartTime(ctx, plan), randomBytes(2).toString('hex'))
   const runFolder = getRunFolder(getRunsFolder(process.env, ctx.file.cluster.name), runName)
   const journal = await createJournal(runFolder, systemClock)
-  const interruption = listenForInterrupts()
+  const interrupts = listenForInterrupts()
   let both: LockWithZookeeperSession
   try {
     both = await retryAfterReleasingStaleLock(ctx, () => acquire(ctx, plan, runName, runFolder))
   } catch (error) {
-    interruption.off()
+    interrupts.off()
     await journal.close()
     await rm(runFolder, { recursive: true, force: true })
     throw error
   }
   try {
-    const result = await executeRunAndReleaseLock(ctx, journal, both.session, both.lock, flags, interruption, ports =>
+    const runResult = await executeRunAndReleaseLock(ctx, journal, both.session, both.lock, flags, interrupts, ports =>
       executePlan(plan, runName, ports),
     )
-    return await addSettingsDriftAndRunningSteps(ctx, result)
+    return await addSettingsDriftAndRunningSteps(ctx, runResult)
   } catch (error) {
     if (!(error instanceof JournalWriteError)) throw error
     const hasBegun = await hasRunStarted(journal)
@@ -133,10 +133,10 @@ function journalFailureError(error: JournalWriteError, { onFailure }: DcosPlan, 
   if (!hasBegun)
     return new DcosctlError('REFUSED', { what: error.message, state: 'Nothing was changed.', next, cause: error })
   if (onFailure === 'pause') return error
-  const state = 'Everything that was stopped runs again, and earlier backups are unchanged.'
+  const stateText = 'Everything that was stopped runs again, and earlier backups are unchanged.'
   return new DcosctlError('FAILED', {
     what: error.message,
-    state,
+    state: stateText,
     next: [...next, suggest`see:  dcosctl backup list`],
     cause: error,
   })

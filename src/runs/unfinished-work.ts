@@ -18,29 +18,29 @@ export interface UnfinishedWork {
   readonly suggestion: Suggestion
 }
 
-export const listUnfinishedWork = (state: RunState): readonly UnfinishedWork[] => [
-  ...describeUnfinishedReinstall(state),
-  ...describeUnservedBundle(state),
-  ...describeUnfinishedRecovery(state),
-  ...listNodesOutOfService(state),
+export const listUnfinishedWork = (runState: RunState): readonly UnfinishedWork[] => [
+  ...describeUnfinishedReinstall(runState),
+  ...describeUnservedBundle(runState),
+  ...describeUnfinishedRecovery(runState),
+  ...listNodesOutOfService(runState),
 ]
 
-function describeUnfinishedRecovery(state: RunState): readonly UnfinishedWork[] {
-  const heldServicesText = describeHeldServices(state)
+function describeUnfinishedRecovery(runState: RunState): readonly UnfinishedWork[] {
+  const heldServicesText = describeHeldServices(runState)
   // Without it, a new recovery would take the data of a failed upgrade for a survivor's.
-  const acceptFlags = formatAcceptFlags(state.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
+  const acceptFlags = formatAcceptFlags(runState.plan.accepted.filter(({ what }) => what === loseNewerDataRisk))
   return heldServicesText === undefined
     ? []
     : [{ state: heldServicesText, suggestion: suggest`start a new recovery:  dcosctl recover BACKUP ${acceptFlags}` }]
 }
 
 function findStepByAction({ plan, steps }: RunState, actionName: Action['do']) {
-  const step = listTopLevelSteps(plan).find(candidate => candidate.action.do === actionName)
+  const step = listTopLevelSteps(plan).find(planStep => planStep.action.do === actionName)
   const stepStatus = step && steps.get(step.id)?.is
   return {
     action: actionSchema.safeParse(step?.action).data,
     hasBegun: stepStatus !== undefined && stepStatus !== 'not-started',
-    isOpen: stepStatus !== undefined && stepStatus !== 'finished',
+    isUnfinished: stepStatus !== undefined && stepStatus !== 'finished',
   }
 }
 
@@ -48,18 +48,18 @@ function findStepByAction({ plan, steps }: RunState, actionName: Action['do']) {
  * Describes what an unfinished reinstall leaves behind, and how to finish it. The old installation is never put back,
  * since it is the reason for the reinstall.
  */
-function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[] {
-  const installStep = findStepByAction(state, 'install-node')
+function describeUnfinishedReinstall(runState: RunState): readonly UnfinishedWork[] {
+  const installStep = findStepByAction(runState, 'install-node')
   if (installStep.action?.do !== 'install-node') return []
   const { node, role } = installStep.action
-  const wasEmptyMachine = isAccepted(state.plan.accepted, emptyMachineAcceptFlagValue)
+  const wasEmptyMachine = isAccepted(runState.plan.accepted, emptyMachineAcceptFlagValue)
   const retryCommand = omitFalse(
     shell`dcosctl node reinstall ${node}`,
     wasEmptyMachine && role !== 'master' && shell`--agent ${role === 'slave' ? 'private' : 'public'}`,
     wasEmptyMachine && shell`--accept ${emptyMachineAcceptFlagValue} --reason '…'`,
   )
   const downWarning = {
-    state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${state.run}.* there.`,
+    state: `The installation has not finished: expect DC/OS on ${node} to be down. Any old programs that it moved are in ${oldInstallDir}/${runState.run}.* there.`,
     suggestion: suggest`install it again:  ${retryCommand}`,
   }
   const drainWarning = {
@@ -67,17 +67,17 @@ function describeUnfinishedReinstall(state: RunState): readonly UnfinishedWork[]
     suggestion: suggest`once it is back:  dcosctl node activate ${node}`,
   }
   return [
-    ...(installStep.hasBegun && installStep.isOpen ? [downWarning] : []),
-    ...(findStepByAction(state, 'drain-agent').hasBegun && findStepByAction(state, 'activate-agent').isOpen
+    ...(installStep.hasBegun && installStep.isUnfinished ? [downWarning] : []),
+    ...(findStepByAction(runState, 'drain-agent').hasBegun && findStepByAction(runState, 'activate-agent').isUnfinished
       ? [drainWarning]
       : []),
   ]
 }
 
-function describeUnservedBundle(state: RunState): readonly UnfinishedWork[] {
-  const [masterRollout] = state.rollings.values()
+function describeUnservedBundle(runState: RunState): readonly UnfinishedWork[] {
+  const [masterRollout] = runState.rollings.values()
   const areMastersUpgraded = masterRollout && [...masterRollout.lanes.values()].every(({ is }) => is === 'finished')
-  if (!areMastersUpgraded || !findStepByAction(state, 'serve-bundle').isOpen) return []
+  if (!areMastersUpgraded || !findStepByAction(runState, 'serve-bundle').isUnfinished) return []
   const suggestion = suggest`serve the one that the masters run:  dcosctl upgrade finish`
   return [{ state: 'New nodes may still get the old bundle.', suggestion }]
 }

@@ -19,7 +19,7 @@ export interface LockNoteForRunList {
  */
 export async function describeLockForRunList(
   ctx: ClusterContext,
-  runs: readonly ListedRun[],
+  listedRuns: readonly ListedRun[],
 ): Promise<LockNoteForRunList> {
   try {
     const lock = await findLockHolder(ctx)
@@ -31,7 +31,7 @@ export async function describeLockForRunList(
         : suggestForOtherClusterLock(lock),
     )
     const lines = ['', ...wrapText(`Lock on ${name}: ${describeLockHolder(lock)}.`, defaultWrapColumns), ...suggestions]
-    return { text: isShown(lock, runs) ? [] : lines, json: { value: lock } }
+    return { text: isShown(lock, listedRuns) ? [] : lines, json: { value: lock } }
   } catch (error) {
     const errorText = errorMessage(error)
     return {

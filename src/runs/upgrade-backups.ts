@@ -17,13 +17,13 @@ export function findBackupAfterMasterUpgrade(state: RunState): string | undefine
 export const takeNewBackupSuggestion = suggest`take a new backup; older ones can't restore everything:  dcosctl backup`
 
 /** Returns a warning for each optional step that failed. `text` and `suggestions` are for printing. */
-export function collectRunWarnings(state: RunState): {
+export function collectRunWarnings(runState: RunState): {
   readonly warnings: readonly FailedOptionalStep[]
   readonly text: readonly string[]
   readonly suggestions: readonly Suggestion[]
 } {
-  const failedSteps = listTopLevelSteps(state.plan).flatMap(({ id: part, optional, action }) => {
-    const step = state.steps.get(part)
+  const failedSteps = listTopLevelSteps(runState.plan).flatMap(({ id: part, optional, action }) => {
+    const step = runState.steps.get(part)
     return optional && step?.is === 'failed' ? [{ part, error: step.error, isCopy: action.do === 'copy-backup' }] : []
   })
   const copyHint = suggest`fill the other stores:  dcosctl backup copy`

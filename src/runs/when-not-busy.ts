@@ -31,17 +31,17 @@ const pollIntervalMs = 30_000
  * @throws DcosctlError SKIPPED if the run is still active at the deadline; ClusterLockedError if it has died
  */
 export async function runWhenNotBusy<T>(
-  policy: BusyPolicy,
+  busyPolicy: BusyPolicy,
   assertIdle: () => Promise<void>,
-  work: () => Promise<T>,
+  operation: () => Promise<T>,
   clock: WaitClock = realTime,
 ): Promise<T> {
-  if (policy.kind === 'refuse') {
+  if (busyPolicy.kind === 'refuse') {
     const busyError = await findActiveRun(assertIdle)
     if (busyError) throw busyError
-    return work()
+    return operation()
   }
-  const deadlineMs = clock.now() + policy.timeoutSeconds * 1000
+  const deadlineMs = clock.now() + busyPolicy.timeoutSeconds * 1000
   let lastBusyError: ClusterBusyError | undefined
   for (;;) {
     const idleCheckError = await catchError(assertIdle)
@@ -53,7 +53,7 @@ export async function runWhenNotBusy<T>(
       throw idleCheckError
     if (idleCheckError === undefined) {
       try {
-        return await work()
+        return await operation()
       } catch (error) {
         const conflictError =
           error instanceof ClusterBusyError ? error : isTransientOutage(error) && (await findActiveRun(assertIdle))
@@ -63,7 +63,7 @@ export async function runWhenNotBusy<T>(
     }
     if (idleCheckError instanceof ClusterBusyError) lastBusyError = idleCheckError
     const timeLeftMs = deadlineMs - clock.now()
-    if (timeLeftMs <= 0) throw lastBusyError ? skippedError(lastBusyError, policy.timeoutSeconds) : idleCheckError
+    if (timeLeftMs <= 0) throw lastBusyError ? skippedError(lastBusyError, busyPolicy.timeoutSeconds) : idleCheckError
     await clock.pause(Math.min(timeLeftMs, pollIntervalMs))
   }
 }

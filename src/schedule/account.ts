@@ -8,7 +8,7 @@ export interface UserAccount {
   readonly name: string
   readonly uid: number
   readonly gid: number
-  readonly home: string
+  readonly homeDir: string
 }
 
 /**
@@ -16,10 +16,10 @@ export interface UserAccount {
  * @throws DcosctlError USAGE
  */
 export async function lookUpAccount(named: string | undefined, environment: NodeJS.ProcessEnv): Promise<UserAccount> {
-  const name = named ?? environment.SUDO_USER ?? userInfo().username
-  const [, , uid, gid, , home] = (await readPasswdEntry(name)).trim().split(':')
-  if (uid && gid && home) return { name, uid: Number(uid), gid: Number(gid), home }
-  throw usageError(`There is no user ${name} on this host.`)
+  const userName = named ?? environment.SUDO_USER ?? userInfo().username
+  const [, , uid, gid, , homeDir] = (await readPasswdEntry(userName)).trim().split(':')
+  if (uid && gid && homeDir) return { name: userName, uid: Number(uid), gid: Number(gid), homeDir }
+  throw usageError(`There is no user ${userName} on this host.`)
 }
 
 /** Returns the user's passwd(5) line, or '' if there is no such user. */

@@ -2,10 +2,10 @@
 import { OperationError } from '../base/errors.ts'
 
 export interface ScheduledCommand {
-  readonly launcher: string
-  readonly config: string
+  readonly launcherPath: string
+  readonly configPath: string
   /** The maximum start delay, such as `10m`. Undefined if systemd delays the start. */
-  readonly startWithin: string | undefined
+  readonly maxStartDelay: string | undefined
   readonly waitIfBusy: string | undefined
 }
 
@@ -14,16 +14,16 @@ export interface ScheduledCommand {
  * flag is not passed.
  */
 export const getScheduledBackupFlags = ({
-  config,
-  startWithin,
+  configPath,
+  maxStartDelay,
   waitIfBusy,
 }: ScheduledCommand): Readonly<Record<string, string | boolean>> => ({
-  config,
+  config: configPath,
   quiet: true,
   unattended: true,
   'skip-if-busy': waitIfBusy === undefined,
   'wait-if-busy': waitIfBusy ?? false,
-  'start-within': startWithin ?? false,
+  'start-within': maxStartDelay ?? false,
   // Nobody watches the output of a scheduled backup.
   json: false,
   plan: false,
@@ -37,7 +37,7 @@ export const getScheduledBackupFlags = ({
 })
 
 export const buildScheduledArgv = (scheduledCommand: ScheduledCommand): readonly string[] => [
-  scheduledCommand.launcher,
+  scheduledCommand.launcherPath,
   'backup',
   ...Object.entries(getScheduledBackupFlags(scheduledCommand)).flatMap(([flagName, flagValue]) => {
     if (flagValue === false) return []
@@ -72,10 +72,10 @@ const maxCronCommandLength = 999
  * @throws UnwritableScheduleValueError if the line is too long
  */
 export function escapeCronCommand(shellCommand: string): string {
-  const escaped = shellCommand.replaceAll('%', '\\%')
-  if (escaped.length <= maxCronCommandLength) return escaped
+  const escapedCommand = shellCommand.replaceAll('%', '\\%')
+  if (escapedCommand.length <= maxCronCommandLength) return escapedCommand
   throw new UnwritableScheduleValueError(
-    `the line has ${escaped.length} characters; cron takes ${maxCronCommandLength}: use shorter paths`,
+    `the line has ${escapedCommand.length} characters; cron takes ${maxCronCommandLength}: use shorter paths`,
   )
 }
 

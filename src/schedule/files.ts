@@ -15,11 +15,11 @@ import { addChecksumAndMetadataHeader, type ScheduleMetadata } from './managed-f
 
 export interface Schedule {
   readonly facts: ScheduleMetadata
-  readonly expression: CronExpression
-  readonly line: ScheduledCommand
+  readonly cronExpression: CronExpression
+  readonly command: ScheduledCommand
   /** Variables for the command, such as HOME and PATH. Must not contain secrets. */
   readonly environment: Readonly<Record<string, string>>
-  readonly mail: string | undefined
+  readonly mailTo: string | undefined
 }
 
 export interface ScheduleFile {
@@ -53,12 +53,12 @@ export function renderScheduleFiles(schedule: Schedule): readonly ScheduleFile[]
   ]
 }
 
-function crontab({ facts, expression, line, environment, mail }: Schedule): string {
-  const cronVariables = { SHELL: '/bin/sh', ...environment, ...(mail === undefined ? {} : { MAILTO: mail }) }
+function crontab({ facts, cronExpression, command, environment, mailTo }: Schedule): string {
+  const cronVariables = { SHELL: '/bin/sh', ...environment, ...(mailTo === undefined ? {} : { MAILTO: mailTo }) }
   return [
     `# Backup of the cluster ${facts.cluster}. To change it:  dcosctl backup schedule`,
     ...Object.entries(cronVariables).map(([variableName, value]) => `${variableName}=${crontabValue(value)}`),
-    `${expression.text} ${facts.user} ${escapeCronCommand(quoteShellCommand(buildScheduledArgv(line)))}`,
+    `${cronExpression.text} ${facts.user} ${escapeCronCommand(quoteShellCommand(buildScheduledArgv(command)))}`,
     '', // cron ignores a last line that has no line end
   ].join('\n')
 }
@@ -69,7 +69,7 @@ function crontabValue(value: string): string {
   return /^[\w@+=:,./%-]*$/.test(value) ? value : `"${value}"`
 }
 
-const service = ({ facts, line, environment }: Schedule): string =>
+const service = ({ facts, command, environment }: Schedule): string =>
   `[Unit]
 Description=Backup of the cluster ${facts.cluster}
 Wants=network-online.target
@@ -81,20 +81,20 @@ User=${facts.user}
 ${Object.entries(environment)
   .map(([variableName, value]) => `Environment=${quoteSystemdSettingValue(`${variableName}=${value}`)}\n`)
   .join('')}WorkingDirectory=${facts.home.replaceAll('%', '%%')}
-ExecStart=${quoteSystemdExecCommand(buildScheduledArgv(line))}
+ExecStart=${quoteSystemdExecCommand(buildScheduledArgv(command))}
 # 5: skipped, because an upgrade or restore is running.
 SuccessExitStatus=5
 # A backup that hangs must fail: the timer does not start another one next to it.
 TimeoutStartSec=${hungBackupThresholdHours}h
 `
 
-const timer = ({ facts, expression }: Schedule): string =>
+const timer = ({ facts, cronExpression }: Schedule): string =>
   `[Unit]
 Description=Backup schedule of the cluster ${facts.cluster}
 
 [Timer]
-# ${expression.text}
-${cronToOnCalendar(expression)
+# ${cronExpression.text}
+${cronToOnCalendar(cronExpression)
   .map(calendarSpec => `OnCalendar=${calendarSpec}\n`)
   .join('')}AccuracySec=1s
 RandomizedDelaySec=${facts.jitter}
@@ -107,12 +107,12 @@ WantedBy=timers.target
 /** Returns the environment variables from a crontab or service that `renderScheduleFiles` wrote. */
 export function parseScheduleEnvironment(fileText: string): Readonly<Record<string, string>> {
   const unquote = (value: string) => value.replace(/^"(.*)"$/, '$1')
-  const assignments = fileText.includes('\n[Service]\n')
+  const envAssignments = fileText.includes('\n[Service]\n')
     ? [...fileText.matchAll(/^Environment=(.*)$/gm)].map(([, assignment = '']) =>
         unquote(assignment).replaceAll(/\\(.)/g, '$1').replaceAll('%%', '%'),
       )
     : [...fileText.matchAll(/^(\w+=)(.*)$/gm)].map(([, nameWithEquals, value = '']) => nameWithEquals + unquote(value))
-  return Object.fromEntries(assignments.map(assignment => assignment.split(/=(.*)/s, 2)))
+  return Object.fromEntries(envAssignments.map(assignment => assignment.split(/=(.*)/s, 2)))
 }
 
 const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
@@ -124,10 +124,10 @@ const weekdayNames = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
 export function cronToOnCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
   const timeSpec = `${formatField(hours)}:${formatField(minutes)}:00`
   const formatCalendarLine = (weekday: string, day: string) => `${weekday}*-${formatField(months)}-${day} ${timeSpec}`
-  const weekdayLine = formatCalendarLine(`${weekdays.values.map(value => weekdayNames[value]).join(',')} `, '*')
-  if (weekdays.every) return [formatCalendarLine('', formatField(days))]
-  return days.every ? [weekdayLine] : [formatCalendarLine('', formatField(days)), weekdayLine]
+  const weekdayLine = formatCalendarLine(`${weekdays.values.map(weekday => weekdayNames[weekday]).join(',')} `, '*')
+  if (weekdays.isAny) return [formatCalendarLine('', formatField(days))]
+  return days.isAny ? [weekdayLine] : [formatCalendarLine('', formatField(days)), weekdayLine]
 }
 
-const formatField = ({ every, values }: CronField): string =>
-  every ? '*' : values.map(value => String(value).padStart(2, '0')).join(',')
+const formatField = ({ isAny, values }: CronField): string =>
+  isAny ? '*' : values.map(value => String(value).padStart(2, '0')).join(',')

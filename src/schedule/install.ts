@@ -25,30 +25,30 @@ export interface SchedulePromptOptions {
  * @throws DcosctlError REFUSED, in which case the previous schedule is untouched or has been restored
  */
 export async function installSchedule(
-  made: RenderedSchedule,
+  renderedSchedule: RenderedSchedule,
   account: UserAccount,
   promptOptions: SchedulePromptOptions,
 ): Promise<'installed' | 'was there'> {
-  const { facts } = made.schedule
-  await assertCanInstall(made)
+  const { facts } = renderedSchedule.schedule
+  await assertCanInstall(renderedSchedule)
   const systemdTimer: SystemdTimer | undefined =
     facts.system === 'systemd'
-      ? { unit: `${getScheduleUnitName(facts.cluster)}.timer`, systemctl: runSystemctl }
+      ? { timerUnit: `${getScheduleUnitName(facts.cluster)}.timer`, systemctl: runSystemctl }
       : undefined
-  const changeTexts = await Promise.all(made.files.map(describeChange))
+  const changeTexts = await Promise.all(renderedSchedule.files.map(describeChange))
   if (changeTexts.every(changeText => changeText === undefined)) {
     if (systemdTimer) await enableTimer(systemdTimer)
     return 'was there'
   }
   for (const changeText of changeTexts) if (changeText !== undefined) promptOptions.show(`${changeText.trimEnd()}\n`)
   promptOptions.show(`Trying the backup command as cron would run it, as ${account.name} …`)
-  await dryRunScheduledCommand(made.schedule, account)
+  await dryRunScheduledCommand(renderedSchedule.schedule, account)
   await confirmByTypingName(
     facts.cluster,
     `Back up ${facts.cluster} at ${facts.cron}, as ${account.name}`,
     promptOptions.confirm,
   )
-  await writeAndActivateSchedule(made.files, systemdTimer)
+  await writeAndActivateSchedule(renderedSchedule.files, systemdTimer)
   return 'installed'
 }
 
@@ -93,7 +93,7 @@ async function describeChange({ path, text }: ScheduleFile): Promise<string | un
 /** Returns a diff whose lines begin with a space, `-` (removed) or `+` (added). */
 const formatDiff = (oldText: string, newText: string): string =>
   diff(oldText.split('\n'), newText.split('\n'))
-    .map(([operation, line]) => `${operation === 0 ? ' ' : operation > 0 ? '-' : '+'} ${line}`.trimEnd())
+    .map(([diffOperation, line]) => `${diffOperation === 0 ? ' ' : diffOperation > 0 ? '-' : '+'} ${line}`.trimEnd())
     .join('\n')
 
 export const formatSchedulePreview = ({ files }: RenderedSchedule): string =>

@@ -18,13 +18,13 @@ export async function findInstalledSchedules(clusterName: string): Promise<reado
     ['systemd', [getServiceUnitPath(clusterName), getTimerUnitPath(clusterName)]],
   ] as const
   const schedules = await Promise.all(
-    pathsBySystem.map(async ([system, paths]) => ({
+    pathsBySystem.map(async ([system, filePaths]) => ({
       system,
-      files: await Promise.all(paths.map(async path => ({ path, seen: await inspectManagedFile(path) }))),
+      files: await Promise.all(filePaths.map(async path => ({ path, seen: await inspectManagedFile(path) }))),
     })),
   )
   return schedules.filter(({ files }) => files.some(({ seen }) => seen.kind !== 'absent'))
 }
 
 export const getScheduleMetadata = ({ files }: InstalledSchedule): ScheduleMetadata | undefined =>
-  files.flatMap(({ seen }) => ('facts' in seen && seen.facts ? [seen.facts] : [])).at(0)
+  files.flatMap(({ seen }) => ('metadata' in seen && seen.metadata ? [seen.metadata] : [])).at(0)

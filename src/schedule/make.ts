@@ -21,7 +21,7 @@ export interface ScheduleFlags {
 }
 
 export interface DcosctlInstallation {
-  readonly file: ClusterFile
+  readonly clusterFile: ClusterFile
   readonly configPath: string
   /** The folder of the running dcosctl. */
   readonly root: string
@@ -40,56 +40,56 @@ export interface RenderedSchedule {
 export function buildSchedule(
   flags: ScheduleFlags,
   account: UserAccount,
-  { file, configPath, root, environment }: DcosctlInstallation,
-  stateHome = getDefaultStateHome(account.home),
+  { clusterFile, configPath, root, environment }: DcosctlInstallation,
+  stateHome = getDefaultStateHome(account.homeDir),
 ): RenderedSchedule {
-  const cronText = flags.cron ?? file.schedule.cron
+  const cronText = flags.cron ?? clusterFile.schedule.cron
   if (cronText === undefined)
     throw usageError(
       'Say when to back up.',
       suggest`for example, every night at four:  --cron '0 4 * * *'`,
       'or add  schedule: { cron: … }  to the cluster file',
     )
-  const jitterText = flags.jitter ?? file.schedule.jitter
-  const waitIfBusy = flags['wait-if-busy'] ?? file.schedule.waitIfBusy
+  const jitterText = flags.jitter ?? clusterFile.schedule.jitter
+  const waitIfBusy = flags['wait-if-busy'] ?? clusterFile.schedule.waitIfBusy
   if (waitIfBusy !== undefined) parseDurationFlag('wait-if-busy', waitIfBusy)
-  const system = flags.system ?? file.schedule.system ?? (existsSync('/etc/cron.d') ? 'cron' : 'systemd')
-  if (system === 'systemd' && flags.mail !== undefined)
+  const scheduler = flags.system ?? clusterFile.schedule.system ?? (existsSync('/etc/cron.d') ? 'cron' : 'systemd')
+  if (scheduler === 'systemd' && flags.mail !== undefined)
     throw usageError(
       'systemd sends no mail.',
       'use `notify:` in the cluster file instead of --mail',
       suggest`or use:  --system cron`,
     )
   const jitterSeconds = parseDurationFlag('jitter', jitterText)
-  const launcher = join(root, 'bin', 'dcosctl')
+  const launcherPath = join(root, 'bin', 'dcosctl')
   try {
-    const expression = parseCron(cronText)
+    const cronExpression = parseCron(cronText)
     const schedule: Schedule = {
       facts: {
-        cluster: file.cluster.name,
-        id: file.cluster.id,
-        system,
-        cron: expression.text,
+        cluster: clusterFile.cluster.name,
+        id: clusterFile.cluster.id,
+        system: scheduler,
+        cron: cronExpression.text,
         jitter: jitterSeconds,
         user: account.name,
-        home: account.home,
-        launcher,
+        home: account.homeDir,
+        launcher: launcherPath,
         config: configPath,
       },
-      expression,
-      line: {
-        launcher,
-        config: configPath,
-        startWithin: system === 'cron' && jitterSeconds > 0 ? jitterText : undefined,
+      cronExpression,
+      command: {
+        launcherPath,
+        configPath,
+        maxStartDelay: scheduler === 'cron' && jitterSeconds > 0 ? jitterText : undefined,
         waitIfBusy,
       },
       environment: {
-        HOME: account.home,
+        HOME: account.homeDir,
         PATH: buildPath(root),
-        ...(stateHome !== getDefaultStateHome(account.home) && { XDG_STATE_HOME: stateHome }),
+        ...(stateHome !== getDefaultStateHome(account.homeDir) && { XDG_STATE_HOME: stateHome }),
         ...pickInheritedVariables(environment),
       },
-      mail: validateMailAddress(flags.mail),
+      mailTo: validateMailAddress(flags.mail),
     }
     return { schedule, files: renderScheduleFiles(schedule) }
   } catch (error) {
@@ -99,18 +99,18 @@ export function buildSchedule(
   }
 }
 
-function validateMailAddress(address: string | undefined): string | undefined {
-  if (address === undefined || /^[^\s@,'"\\]+(@[^\s@,'"\\]+)?(,[^\s@,'"\\]+(@[^\s@,'"\\]+)?)*$/.test(address))
-    return address
-  throw new UnwritableScheduleValueError(`'${address}' is not an address or a list of them`)
+function validateMailAddress(mailAddress: string | undefined): string | undefined {
+  if (mailAddress === undefined || /^[^\s@,'"\\]+(@[^\s@,'"\\]+)?(,[^\s@,'"\\]+(@[^\s@,'"\\]+)?)*$/.test(mailAddress))
+    return mailAddress
+  throw new UnwritableScheduleValueError(`'${mailAddress}' is not an address or a list of them`)
 }
 
 /** Returns cron's default PATH, with Node's folder in front if dcosctl does not bundle its own Node. */
 function buildPath(installFolder: string): string {
   const defaultPaths = ['/usr/bin', '/bin']
   const nodeBinFolder = dirname(process.execPath)
-  const hasOwn = ['node_modules/node/bin/node', 'runtime/node'].some(path => existsSync(join(installFolder, path)))
-  return [...(hasOwn || defaultPaths.includes(nodeBinFolder) ? [] : [nodeBinFolder]), ...defaultPaths].join(':')
+  const bundlesNode = ['node_modules/node/bin/node', 'runtime/node'].some(path => existsSync(join(installFolder, path)))
+  return [...(bundlesNode || defaultPaths.includes(nodeBinFolder) ? [] : [nodeBinFolder]), ...defaultPaths].join(':')
 }
 
 /** Variables for Node and the S3 client that contain no secrets. */
@@ -129,16 +129,16 @@ const inheritedVariables = [
 ]
 
 function pickInheritedVariables(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
-  const variables = inheritedVariables.flatMap(variableName => {
-    const value = environment[variableName]
-    return value ? [[variableName, value] as const] : []
+  const envEntries = inheritedVariables.flatMap(variableName => {
+    const envValue = environment[variableName]
+    return envValue ? [[variableName, envValue] as const] : []
   })
-  for (const [variableName, value] of variables) {
-    const url = URL.parse(value)
-    if (url?.username || url?.password || (/_proxy$/i.test(variableName) && value.includes('@')))
+  for (const [variableName, envValue] of envEntries) {
+    const url = URL.parse(envValue)
+    if (url?.username || url?.password || (/_proxy$/i.test(variableName) && envValue.includes('@')))
       throw new UnwritableScheduleValueError(
         `${variableName} holds a user or password, and everybody can read the installed file`,
       )
   }
-  return Object.fromEntries(variables)
+  return Object.fromEntries(envEntries)
 }

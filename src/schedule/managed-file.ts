@@ -25,7 +25,7 @@ export type ManagedFileState =
   | { readonly kind: 'absent' }
   /** The file exists, but dcosctl did not write it. */
   | { readonly kind: 'foreign'; readonly text: string }
-  | { readonly kind: 'as-written' | 'edited'; readonly text: string; readonly facts: ScheduleMetadata | undefined }
+  | { readonly kind: 'as-written' | 'edited'; readonly text: string; readonly metadata: ScheduleMetadata | undefined }
 
 /** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
 export function addChecksumAndMetadataHeader(metadata: ScheduleMetadata, body: string): string {
@@ -38,8 +38,8 @@ export function classifyManagedFile(text: string): ManagedFileState {
   const firstLineEnd = text.indexOf('\n')
   const checksummedText = text.slice(firstLineEnd + 1)
   if (firstLineEnd < 0 || !text.startsWith(marker)) return { kind: 'foreign', text }
-  const kind = text.slice(marker.length, firstLineEnd) === digest(checksummedText) ? 'as-written' : 'edited'
-  return { kind, text, facts: parseMetadata(checksummedText.split('\n')[0] ?? '') }
+  const editState = text.slice(marker.length, firstLineEnd) === digest(checksummedText) ? 'as-written' : 'edited'
+  return { kind: editState, text, metadata: parseMetadata(checksummedText.split('\n')[0] ?? '') }
 }
 
 export async function inspectManagedFile(path: string): Promise<ManagedFileState> {
@@ -47,9 +47,9 @@ export async function inspectManagedFile(path: string): Promise<ManagedFileState
   return text === undefined ? { kind: 'absent' } : classifyManagedFile(text)
 }
 
-function parseMetadata(line: string): ScheduleMetadata | undefined {
+function parseMetadata(metadataLine: string): ScheduleMetadata | undefined {
   try {
-    return metadataSchema.parse(JSON.parse(line.replace(/^# /, '')))
+    return metadataSchema.parse(JSON.parse(metadataLine.replace(/^# /, '')))
   } catch {
     return undefined
   }

@@ -14,8 +14,8 @@ const timeoutMs = 300_000
  * Runs the schedule's backup command with `--plan`, the way cron would.
  * @throws DcosctlError REFUSED with the output of the command
  */
-export async function dryRunScheduledCommand({ line, environment }: Schedule, account: UserAccount): Promise<void> {
-  const shellCommand = `${quoteShellCommand(buildScheduledArgv(line))} --plan`
+export async function dryRunScheduledCommand({ command, environment }: Schedule, account: UserAccount): Promise<void> {
+  const shellCommand = `${quoteShellCommand(buildScheduledArgv(command))} --plan`
   const { exit, said: output } = await runShellAsAccount(account, shellCommand, environment, timeoutMs)
   if (exit === 0) return
   const told = output.trimEnd() || 'It printed nothing.'
@@ -24,7 +24,7 @@ export async function dryRunScheduledCommand({ line, environment }: Schedule, ac
     state: 'Nothing was installed.',
     next: [
       'fix that, then try again',
-      suggest`or try it as ${account.name}:  env -i ${assignments(environment)} ${buildScheduledArgv(line)} --plan`,
+      suggest`or try it as ${account.name}:  env -i ${assignments(environment)} ${buildScheduledArgv(command)} --plan`,
     ],
   })
 }
@@ -47,7 +47,7 @@ export function runShellAsAccount(
   const [program = '', ...args] = [...setprivArgs, '/bin/sh', '-c', `cd "$HOME" && ${shellCommand}`]
   const { promise, resolve, reject } = Promise.withResolvers<CommandResult>()
   // In a new session there is no terminal, so nothing can ask for input.
-  const child = spawn(program, args, {
+  const shellProcess = spawn(program, args, {
     cwd: '/',
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -55,16 +55,16 @@ export function runShellAsAccount(
   })
   let stderrText = ''
   let hasTimedOut = false
-  child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
+  shellProcess.stderr.setEncoding('utf8').on('data', (chunk: string) => {
     stderrText += chunk
   })
   const killTimer = setTimeout(() => {
     hasTimedOut = true
     stderrText += `Killed after ${timeoutMs / 1000} s.\n`
-    if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
+    if (shellProcess.pid !== undefined) process.kill(-shellProcess.pid, 'SIGKILL')
   }, timeoutMs)
-  child.on('error', reject)
-  child.on('close', exitCode => resolve({ exit: exitCode ?? exitCodes.BUG.exit, said: stderrText, hasTimedOut }))
+  shellProcess.on('error', reject)
+  shellProcess.on('close', exitCode => resolve({ exit: exitCode ?? exitCodes.BUG.exit, said: stderrText, hasTimedOut }))
   return promise.finally(() => clearTimeout(killTimer))
 }
 
@@ -76,4 +76,4 @@ const buildSetprivArgs = ({ uid, gid }: UserAccount): readonly string[] => [
 const indented = (text: string): readonly string[] => text.split('\n').map(line => `    ${line}`.trimEnd())
 
 const assignments = (environment: Schedule['environment']): string[] =>
-  Object.entries(environment).map(([name, value]) => `${name}=${value}`)
+  Object.entries(environment).map(([variableName, value]) => `${variableName}=${value}`)

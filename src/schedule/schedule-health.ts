@@ -67,15 +67,15 @@ export function findBackupAgeProblem(
       next: suggest`find out why the store does not answer:  dcosctl backup list`,
     }
   const { good } = newestLookup
-  const [lastDue, previousDue] = listDueTimes(timing, dueCutoff)
+  const [lastDueAt, previousDueAt] = listDueTimes(timing, dueCutoff)
   if (!good)
     return (
-      lastDue && {
-        what: `${explainNoGoodBackup(newestLookup)}, and one was due ${lastDue.toISOString()}`,
+      lastDueAt && {
+        what: `${explainNoGoodBackup(newestLookup)}, and one was due ${lastDueAt.toISOString()}`,
         next: takeBackupSuggestion,
       }
     )
-  if (!previousDue || Date.parse(good.finished) >= previousDue.getTime()) return undefined
+  if (!previousDueAt || Date.parse(good.finished) >= previousDueAt.getTime()) return undefined
   const ageText = formatAge(good.finished, now)
   const message = `the newest good backup, ${good.backup}, is ${ageText} old, and two were due since`
   return { what: message, next: takeBackupSuggestion }
@@ -99,7 +99,7 @@ export function findMissedScheduledBackup(
 }
 
 /** Returns the last two times at which a backup was due, newest first. */
-function listDueTimes({ facts, since }: ScheduleTiming, until: Date): readonly Date[] {
-  const cutoff = new Date(until.getTime() - facts.jitter * 1000 - graceMs)
-  return getPreviousStarts(facts, 2, cutoff).filter(startTime => startTime > since)
+function listDueTimes({ facts, since }: ScheduleTiming, endTime: Date): readonly Date[] {
+  const latestDueTime = new Date(endTime.getTime() - facts.jitter * 1000 - graceMs)
+  return getPreviousStarts(facts, 2, latestDueTime).filter(startTime => startTime > since)
 }

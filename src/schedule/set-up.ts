@@ -41,7 +41,7 @@ export async function setUpSchedule(
   assertValidRecipients(file)
   const account = await lookUpAccount(flags.user, environment)
   const stateHome = await chooseStateHome(file.cluster.name, account, environment)
-  const rendered = buildSchedule(flags, account, { file, configPath: path, root, environment }, stateHome)
+  const rendered = buildSchedule(flags, account, { clusterFile: file, configPath: path, root, environment }, stateHome)
   const keyWarning = (await warnOfNewKey(stateHome)) ?? (await warnOfUntrustedKey(file, stateHome, environment))
   if (keyWarning && !flags.plan) show(keyWarning)
   const skippedStartWarning = warnOfLeftOutStart(rendered.schedule.facts, new Date())

@@ -60,20 +60,20 @@ export async function buildScheduleReport(
 ): Promise<ScheduleReport> {
   const { name, id } = clusterFile.cluster
   const mainSchedule = schedules.find(schedule => getScheduleMetadata(schedule))
-  const facts = mainSchedule && getScheduleMetadata(mainSchedule)
+  const mainMetadata = mainSchedule && getScheduleMetadata(mainSchedule)
   const stateEnvironment = mainSchedule ? getStateEnvironment(mainSchedule) : process.env
-  const [lastLookup, { newest, states }, scheduleProblems, since] = await Promise.all([
+  const [lastBackupLookup, { newest, states }, scheduleProblems, since] = await Promise.all([
     lookUpLastBackup(getLastBackupRecordPath(stateEnvironment, name), id, now),
     findNewestGoodBackupInAllStores(clusterFile, { ...process.env, ...stateEnvironment }),
     Promise.all(schedules.map(schedule => findScheduleProblems(schedule, now))),
     mainSchedule && getLastWriteTime(mainSchedule),
   ])
-  const lastBackup = lastLookup && 'record' in lastLookup ? lastLookup : undefined
-  const dueCutoff = lastBackup?.state.kind === 'at work' ? new Date(lastBackup.record.started) : now
+  const lastBackup = lastBackupLookup && 'lastRecord' in lastBackupLookup ? lastBackupLookup : undefined
+  const dueCutoff = lastBackup?.backupState.kind === 'at work' ? new Date(lastBackup.lastRecord.started) : now
   const problems = [
     ...(schedules.length === 0 ? [nothingScheduled(name)] : scheduleProblems.flat()),
-    lastBackup && findLastBackupProblem(lastBackup.record, lastBackup.state),
-    facts && since && findBackupAgeProblem(newest, { facts, since }, dueCutoff, now),
+    lastBackup && findLastBackupProblem(lastBackup.lastRecord, lastBackup.backupState),
+    mainMetadata && since && findBackupAgeProblem(newest, { facts: mainMetadata, since }, dueCutoff, now),
     // Skip the problems of single stores if none answers, since that is reported above.
     ...states.flatMap(({ problem }) =>
       problem && !('unknown' in newest) ? { what: problem.says.replace(/\.$/, ''), next: problem.next[0] ?? '' } : [],
@@ -91,8 +91,8 @@ export async function buildScheduleReport(
         next: nextStarts,
       }
     }),
-    last: lastLookup && 'record' in lastLookup ? lastLookup.record : lastLookup,
-    lastIs: lastBackup?.state.kind ?? null,
+    last: lastBackupLookup && 'lastRecord' in lastBackupLookup ? lastBackupLookup.lastRecord : lastBackupLookup,
+    lastIs: lastBackup?.backupState.kind ?? null,
     newest,
     problems: problems.map(({ what }) => what),
     next: uniqueSuggestions(problems.map(({ next }) => next)),
@@ -100,18 +100,18 @@ export async function buildScheduleReport(
 }
 
 type LastBackupLookup =
-  | { readonly record: LastBackupRecord; readonly state: PreviousBackupState }
+  | { readonly lastRecord: LastBackupRecord; readonly backupState: PreviousBackupState }
   | { readonly trouble: string }
   | null
 
 async function lookUpLastBackup(recordPath: string, clusterId: string, now: Date): Promise<LastBackupLookup> {
   try {
-    const record = await readLastBackupRecord(recordPath, clusterId)
-    if (!record) return null
-    const state = await getPreviousBackupState(record, now)
-    if (state.kind !== 'killed') return { record, state }
+    const lastRecord = await readLastBackupRecord(recordPath, clusterId)
+    if (!lastRecord) return null
+    const backupState = await getPreviousBackupState(lastRecord, now)
+    if (backupState.kind !== 'killed') return { lastRecord, backupState }
     const freshRecord = await readLastBackupRecord(recordPath, clusterId)
-    if (freshRecord?.started === record.started && !freshRecord.ended) return { record, state }
+    if (freshRecord?.started === lastRecord.started && !freshRecord.ended) return { lastRecord, backupState }
     return lookUpLastBackup(recordPath, clusterId, now) // The backup ended between the two reads, so start over.
   } catch (error) {
     return { trouble: errorMessage(error) }
@@ -132,15 +132,15 @@ const nothingScheduled = (clusterName: string): ScheduleProblem => ({
 /** Finds files that are missing or edited, a daemon that is not running, or a backup that does not start. */
 async function findSetupProblems(schedule: InstalledSchedule): Promise<readonly ScheduleProblem[]> {
   const metadata = getScheduleMetadata(schedule)
-  const reinstallHint = suggest`install it again:  sudo dcosctl backup schedule --cron ${metadata?.cron ?? '0 4 * * *'}`
+  const reinstallStep = suggest`install it again:  sudo dcosctl backup schedule --cron ${metadata?.cron ?? '0 4 * * *'}`
   const problems: ScheduleProblem[] = schedule.files.flatMap(({ path, seen }) => {
-    if (seen.kind === 'absent') return [{ what: `${path} is missing`, next: reinstallHint }]
-    if (seen.kind === 'edited') return [{ what: `${path} was edited by hand`, next: reinstallHint }]
-    return seen.kind === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: reinstallHint }] : []
+    if (seen.kind === 'absent') return [{ what: `${path} is missing`, next: reinstallStep }]
+    if (seen.kind === 'edited') return [{ what: `${path} was edited by hand`, next: reinstallStep }]
+    return seen.kind === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: reinstallStep }] : []
   })
   if (!metadata) return problems
   const missingPaths = [metadata.launcher, metadata.config].filter(path => !existsSync(path))
-  for (const path of missingPaths) problems.push({ what: `${path} no longer exists`, next: reinstallHint })
+  for (const path of missingPaths) problems.push({ what: `${path} no longer exists`, next: reinstallStep })
   if (schedule.system === 'cron' && !(await isCronDaemonRunning())) problems.push(noCronDaemon)
   const timer = `${getScheduleUnitName(metadata.cluster)}.timer`
   if (schedule.system === 'systemd' && !(await isUnitActive(timer)))
@@ -203,7 +203,7 @@ function formatJitter({ system, jitter, id }: ScheduleMetadata): string {
 
 /** Formats a time like `Sat 2026-11-28 02:00`, in the time zone of this host. */
 function formatLocalTime(time: Date): string {
-  const padTwo = (value: number) => String(value).padStart(2, '0')
+  const padTwo = (datePart: number) => String(datePart).padStart(2, '0')
   const weekdayName = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][time.getDay()]
   const dateText = [time.getFullYear(), padTwo(time.getMonth() + 1), padTwo(time.getDate())].join('-')
   return `${weekdayName} ${dateText} ${padTwo(time.getHours())}:${padTwo(time.getMinutes())}`
@@ -226,11 +226,11 @@ function formatLastBackup(lastBackup: ScheduleReport['last'], lastState: Schedul
   return code === 'DONE' ? `${startedText}: succeeded` : `${startedText}: ${code} (exit ${exit}): ${what}`
 }
 
-function formatNewestBackup(lookup: NewestBackupLookup, now: Date): string {
-  if ('unknown' in lookup) return `? ${lookup.unknown}`
-  return lookup.good
-    ? `${lookup.good.backup}, ${formatAge(lookup.good.finished, now)} old`
-    : explainNoGoodBackup(lookup)
+function formatNewestBackup(newestLookup: NewestBackupLookup, now: Date): string {
+  if ('unknown' in newestLookup) return `? ${newestLookup.unknown}`
+  return newestLookup.good
+    ? `${newestLookup.good.backup}, ${formatAge(newestLookup.good.finished, now)} old`
+    : explainNoGoodBackup(newestLookup)
 }
 
 /** Returns an error that lists the problems, or undefined if there are none. */

@@ -16,11 +16,11 @@ export async function findWhyScheduledBackupCannotStart(
   schedule: InstalledSchedule,
   metadata: ScheduleMetadata,
 ): Promise<ScheduleProblem | undefined> {
-  const [trialProblem, unitProblem] = await Promise.all([
+  const [testStartProblem, unitProblem] = await Promise.all([
     tryStart(schedule, metadata),
     schedule.system === 'systemd' ? findUnitFailure(metadata) : undefined,
   ])
-  return trialProblem ?? unitProblem
+  return testStartProblem ?? unitProblem
 }
 
 const trialTimeoutMs = 20_000
@@ -35,20 +35,20 @@ async function tryStart({ files }: InstalledSchedule, facts: ScheduleMetadata): 
   const { uid, username } = userInfo()
   if (environment.PATH === undefined || (uid !== 0 && username !== facts.user)) return undefined
   const account = await lookUpAccount(facts.user, {}).catch(() => undefined)
-  const reinstallHint = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts.cron}`
+  const reinstallSuggestion = suggest`install it again:  sudo dcosctl backup schedule --cron ${facts.cron}`
   if (!account)
     return {
       what: `its user ${facts.user} no longer exists`,
-      next: changeSuggestedCommand(reinstallHint, args => [...args, '--user', 'NAME']),
+      next: changeSuggestedCommand(reinstallSuggestion, args => [...args, '--user', 'NAME']),
     }
   const words = ['backup', 'schedule', '--plan', '--cron', facts.cron, '--user', facts.user, '--config', facts.config]
   const shellCommand = quoteShellCommand([facts.launcher, ...words])
-  const trial = await runShellAsAccount(account, shellCommand, environment, trialTimeoutMs).catch(() => undefined)
+  const testRun = await runShellAsAccount(account, shellCommand, environment, trialTimeoutMs).catch(() => undefined)
   // Without setpriv, or on a busy host, the trial proves nothing.
-  if (!trial || trial.exit === 0 || trial.hasTimedOut || trial.said.startsWith('setpriv:')) return undefined
+  if (!testRun || testRun.exit === 0 || testRun.hasTimedOut || testRun.said.startsWith('setpriv:')) return undefined
   return {
-    what: `the scheduled backup can't start: ${extractFirstError(trial.said) ?? `exit ${trial.exit}`}`,
-    next: prefixSuggestion('fix that, or ', reinstallHint),
+    what: `the scheduled backup can't start: ${extractFirstError(testRun.said) ?? `exit ${testRun.exit}`}`,
+    next: prefixSuggestion('fix that, or ', reinstallSuggestion),
   }
 }
 
@@ -58,9 +58,9 @@ const recordedExits: readonly number[] = Object.values(exitCodes).flatMap(({ exi
 async function findUnitFailure({ cluster }: ScheduleMetadata): Promise<ScheduleProblem | undefined> {
   const unitName = `${getScheduleUnitName(cluster)}.service`
   const last = await readUnitLastRun(unitName)
-  if (!last || last.result === 'success' || (last.result === 'exit-code' && recordedExits.includes(last.status)))
+  if (!last || last.result === 'success' || (last.result === 'exit-code' && recordedExits.includes(last.exitStatus)))
     return undefined
-  const resultText = last.result === 'exit-code' ? `exit ${last.status}` : last.result
+  const resultText = last.result === 'exit-code' ? `exit ${last.exitStatus}` : last.result
   const firstError = extractFirstError(await last.output())
   return {
     what: `the last start of ${unitName} failed (${resultText})${firstError === undefined ? '' : `: ${firstError}`}`,
@@ -70,7 +70,7 @@ async function findUnitFailure({ cluster }: ScheduleMetadata): Promise<ScheduleP
 
 /** Returns the first error message, without the warnings before it and the hints after it. */
 function extractFirstError(output: string): string | undefined {
-  const error = output.slice(Math.max(0, output.search(/^Error: /m))).replace(/^Error: /, '')
-  const [errorText = ''] = error.split(/^(?:Nothing was changed\.|Code: |Try this:)/m)
+  const textFromError = output.slice(Math.max(0, output.search(/^Error: /m))).replace(/^Error: /, '')
+  const [errorText = ''] = textFromError.split(/^(?:Nothing was changed\.|Code: |Try this:)/m)
   return truncateMessage(errorText.trim().replaceAll(/\s+/g, ' ').replace(/\.$/, '')) || undefined
 }

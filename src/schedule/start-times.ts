@@ -23,12 +23,12 @@ function listStarts(list: typeof getNextCronRuns, timing: Timing, count: number,
   return candidates.filter(time => !isLeftOut(time)).slice(0, count)
 }
 
-export const getNextStarts = (timing: Timing, count: number, after: Date): readonly Date[] =>
-  listStarts(getNextCronRuns, timing, count, after)
+export const getNextStarts = (timing: Timing, count: number, afterTime: Date): readonly Date[] =>
+  listStarts(getNextCronRuns, timing, count, afterTime)
 
 /** Newest first. */
-export const getPreviousStarts = (timing: Timing, count: number, before: Date): readonly Date[] =>
-  listStarts(getPreviousCronRuns, timing, count, before)
+export const getPreviousStarts = (timing: Timing, count: number, beforeTime: Date): readonly Date[] =>
+  listStarts(getPreviousCronRuns, timing, count, beforeTime)
 
 /** Returns a warning if systemd will leave out a start within a year. One of several a day is no loss. */
 export function warnOfLeftOutStart(timing: Timing, now: Date): Suggestion | undefined {

@@ -12,7 +12,7 @@ import type { UserAccount } from './account.ts'
 import { parseScheduleEnvironment } from './files.ts'
 import { findInstalledSchedules, getScheduleMetadata, type InstalledSchedule } from './installed.ts'
 
-export const getDefaultStateHome = (home: string): string => join(home, '.local', 'state')
+export const getDefaultStateHome = (homeDir: string): string => join(homeDir, '.local', 'state')
 
 /** Returns the XDG_STATE_HOME that applies to the backups of a schedule, or undefined if it is not ours. */
 export function getInstalledStateHome(schedule: InstalledSchedule): string | undefined {
@@ -35,7 +35,7 @@ export async function chooseStateHome(
   if ((await stat(stateFolder).catch(() => undefined))?.uid === account.uid) return dirname(stateFolder)
   const schedules = await findInstalledSchedules(clusterName)
   const previousSchedule = schedules.find(schedule => getScheduleMetadata(schedule)?.user === account.name)
-  return (previousSchedule && getInstalledStateHome(previousSchedule)) ?? getDefaultStateHome(account.home)
+  return (previousSchedule && getInstalledStateHome(previousSchedule)) ?? getDefaultStateHome(account.homeDir)
 }
 
 const readScheduleKey = (stateHome: string) =>

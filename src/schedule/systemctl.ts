@@ -29,7 +29,7 @@ export const isUnitActive = (unit: string): Promise<boolean> =>
 interface UnitLastRun {
   /** systemd's `Result`: `success`, `exit-code`, `signal`, `timeout`, `resources` and so on. */
   readonly result: string
-  readonly status: number
+  readonly exitStatus: number
   /** Returns the last lines of output, or nothing if this user may not read the journal. */
   output(): Promise<string>
 }
@@ -38,11 +38,11 @@ interface UnitLastRun {
 export async function readUnitLastRun(unit: string): Promise<UnitLastRun | undefined> {
   const propertiesText = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
   const value = (propertyName: string) => new RegExp(`^${propertyName}=(.+)$`, 'm').exec(propertiesText)?.[1]
-  const result = value('Result')
-  if (result === undefined) return undefined
+  const systemdResult = value('Result')
+  if (systemdResult === undefined) return undefined
   // Filter by pid, because the journal does not know the unit of a process that exits at once (systemd/systemd#2913).
-  const output = () => outputOf('journalctl --quiet --boot --output=cat --lines=20', `_PID=${value('ExecMainPID')}`)
-  return { result, status: Number(value('ExecMainStatus')), output }
+  const readOutput = () => outputOf('journalctl --quiet --boot --output=cat --lines=20', `_PID=${value('ExecMainPID')}`)
+  return { result: systemdResult, exitStatus: Number(value('ExecMainStatus')), output: readOutput }
 }
 
 function outputOf(command: string, lastArg: string): Promise<string> {

@@ -10,13 +10,13 @@ import { inspectManagedFile } from './managed-file.ts'
 
 /** The timer to activate. cron needs no equivalent, since it notices changed files by itself. */
 export interface SystemdTimer {
-  readonly unit: string
+  readonly timerUnit: string
   systemctl(...args: readonly string[]): Promise<void>
 }
 
-export async function enableTimer({ unit, systemctl }: SystemdTimer): Promise<void> {
+export async function enableTimer({ timerUnit, systemctl }: SystemdTimer): Promise<void> {
   await systemctl('daemon-reload')
-  await systemctl('enable', '--now', unit)
+  await systemctl('enable', '--now', timerUnit)
 }
 
 /**
@@ -59,7 +59,7 @@ async function restorePrevious(
 ): Promise<RollbackResult> {
   const isFirstInstall = previousFiles.every(({ text }) => text === undefined)
   // `disable` needs the unit file to remove its links, if there are any.
-  if (isFirstInstall) await timer?.systemctl('disable', '--now', timer.unit).catch(() => undefined)
+  if (isFirstInstall) await timer?.systemctl('disable', '--now', timer.timerUnit).catch(() => undefined)
   const restoreErrors = (await Promise.all(previousFiles.map(restoreFile))).flatMap(restoreError => restoreError ?? [])
   if (restoreErrors.length > 0)
     return {
@@ -78,7 +78,7 @@ async function restorePrevious(
   } catch (error) {
     return {
       state: `The previous files are installed again, but systemd could not load them: ${errorMessage(error)}`,
-      suggestions: [suggest`load them:  systemctl daemon-reload && systemctl enable --now ${timer.unit}`],
+      suggestions: [suggest`load them:  systemctl daemon-reload && systemctl enable --now ${timer.timerUnit}`],
     }
   }
 }

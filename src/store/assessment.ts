@@ -63,42 +63,42 @@ export interface BackupAssessment extends BackupDateWithClockVerdict {
 
 /** Assesses a backup. To assess it again once the masters' versions are known, pass the result back in. */
 export function assessBackup<E extends ManifestWithIntegrityInfo>(
-  evidence: E,
+  backupInfo: E,
   dcosVersions: RunningAndBackupDcosVersions = {},
 ): E & BackupAssessment {
-  const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = evidence
+  const { manifest, signed, verification, written, dating = dateBackupByName(manifest.backup) } = backupInfo
   const { running = [], backupVersions = getBackupDcosVersions(manifest) } = dcosVersions
-  const lost = lostObjects(evidence)
+  const missingOrResized = lostObjects(backupInfo)
   const failedObjectNames = verification?.failed ? parseFailedObjectNames(verification.failed.why, manifest) : []
-  const damaged = [...new Set([...lost.map(({ object }) => object), ...failedObjectNames])]
+  const damagedNames = [...new Set([...missingOrResized.map(({ object }) => object), ...failedObjectNames])]
   const getVerdict = (restoreKind: RestoreKind): RestoreVerdict => {
     const neededObjectNames = getObjectsForRestore(manifest, restoreKind).map(({ name }) => name)
-    const unusableNames = neededObjectNames.filter(objectName => damaged.includes(objectName))
+    const unusableNames = neededObjectNames.filter(objectName => damagedNames.includes(objectName))
     if (unusableNames.length > 0) return { can: 'no', why: `is damaged in ${formatShortList(unusableNames)}` }
     if (neededObjectNames.length > 0 && signed.by === 'bad-signature')
       return { can: 'no', why: `is ${formatSignatureStatus(signed)}` }
     return checkRestorableIfIntact(manifest, restoreKind, running, backupVersions)
   }
   return {
-    ...evidence,
+    ...backupInfo,
     ...dating,
-    problem: findProblem(evidence, lost),
-    lost,
-    damaged,
+    problem: findProblem(backupInfo, missingOrResized),
+    lost: missingOrResized,
+    damaged: damagedNames,
     gaps: getComponentsThatFailedToCopy(manifest),
     restores: getRestoreKindsForBackup(manifest).map(kind => ({ what: kind, ...getVerdict(kind) })),
-    finished: evidence.dating?.misdated && written ? written.toISOString() : manifest.finished,
+    finished: backupInfo.dating?.misdated && written ? written.toISOString() : manifest.finished,
   }
 }
 
 export const getRestoreVerdict = (
   { restores }: Pick<BackupAssessment, 'restores'>,
-  kind: RestoreKind,
-): RestoreVerdict => restores.find(verdict => verdict.what === kind) ?? { can: 'absent' }
+  restoreKind: RestoreKind,
+): RestoreVerdict => restores.find(verdict => verdict.what === restoreKind) ?? { can: 'absent' }
 
 /** True if the backup can restore this, or if that depends on versions that are not known. */
-export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, kind: RestoreKind): boolean =>
-  ['yes', 'depends'].includes(getRestoreVerdict(assessment, kind).can)
+export const mayBeRestorable = (assessment: Pick<BackupAssessment, 'restores'>, restoreKind: RestoreKind): boolean =>
+  ['yes', 'depends'].includes(getRestoreVerdict(assessment, restoreKind).can)
 
 /**
  * True if the backup is not good but restores like a good one, for example if its name is wrong or only SHA256SUMS is

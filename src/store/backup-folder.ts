@@ -25,21 +25,21 @@ export async function hashStoredManifestFile(
  */
 export async function deleteBackupFolder(
   store: Store,
-  folder: string,
+  backupFolder: string,
   extraKeys: readonly string[] = [],
 ): Promise<void> {
-  if (!/^[^/]+\/[^/]+\/$/.test(folder)) throw new Error(`${folder} is not the folder of one backup`)
-  await store.delete([folder + manifestFileName])
+  if (!/^[^/]+\/[^/]+\/$/.test(backupFolder)) throw new Error(`${backupFolder} is not the folder of one backup`)
+  await store.delete([backupFolder + manifestFileName])
   if (extraKeys.length > 0) await store.delete(extraKeys)
-  const listedObjects = await Array.fromAsync(store.list(folder))
+  const listedObjects = await Array.fromAsync(store.list(backupFolder))
   await store.delete(listedObjects.map(({ key }) => key))
-  for await (const { discard } of store.unfinished(folder)) await discard()
+  for await (const { discard } of store.unfinished(backupFolder)) await discard()
 }
 
 /** Removes what a killed backup left. @throws StoreError if there is a manifest */
-export async function deleteIncompleteBackup(store: Store, folder: string): Promise<void> {
-  await assertFolderHasNoManifest(store, folder)
-  await deleteBackupFolder(store, folder)
+export async function deleteIncompleteBackup(store: Store, backupFolder: string): Promise<void> {
+  await assertFolderHasNoManifest(store, backupFolder)
+  await deleteBackupFolder(store, backupFolder)
 }
 
 /**
@@ -71,9 +71,9 @@ export async function findObjectLockReason(store: Store, keys: readonly string[]
  * Describes the legal hold or the latest Object Lock date, or returns undefined if there is none. Locks that we are not
  * allowed to see are ignored: in such a bucket, deleting only hides a version.
  */
-export function describeObjectLocks(locks: readonly ObjectLockStatus[]): string | undefined {
-  if (locks.includes('held')) return 'kept by a legal hold'
-  const dates = locks.flatMap(lock => (lock instanceof Date ? lock.getTime() : []))
+export function describeObjectLocks(lockStatuses: readonly ObjectLockStatus[]): string | undefined {
+  if (lockStatuses.includes('held')) return 'kept by a legal hold'
+  const dates = lockStatuses.flatMap(lockStatus => (lockStatus instanceof Date ? lockStatus.getTime() : []))
   return dates.length === 0 ? undefined : `kept until ${new Date(Math.max(...dates)).toISOString()} by Object Lock`
 }
 

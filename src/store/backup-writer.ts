@@ -63,10 +63,10 @@ export function createBackupWriter({
   let ourManifest: Buffer | undefined // Set as soon as we attempt to write the manifest.
   let noManifestCheck: Promise<void> | undefined
 
-  const readAgain = async (objectName: string, expected: { readonly bytes: number; readonly sha256: string }) => {
+  const verifyReadBack = async (objectName: string, sent: { readonly bytes: number; readonly sha256: string }) => {
     const { bytes, sha256 } = await measureStream(await store.get(folder + objectName))
-    if (bytes === expected.bytes && sha256 === expected.sha256) return
-    const mismatchText = `${bytes} bytes with SHA-256 ${sha256}, not the ${expected.bytes} bytes with ${expected.sha256} sent`
+    if (bytes === sent.bytes && sha256 === sent.sha256) return
+    const mismatchText = `${bytes} bytes with SHA-256 ${sha256}, not the ${sent.bytes} bytes with ${sent.sha256} sent`
     throw new StoreError(
       'damaged',
       store.where,
@@ -80,14 +80,14 @@ export function createBackupWriter({
       if (isCommitted || objectsByName.has(finalName)) throw new OperationError(`${finalName} is in the backup already`)
       noManifestCheck ??= assertFolderHasNoManifest(store, folder)
       await noManifestCheck
-      const { stream, soFar } = createMeasuredStream(plaintext)
+      const { stream, getSizeAndDigest } = createMeasuredStream(plaintext)
       const zstdStream = compressStream(stream)
       const { bytes, sha256 } = await store.put(
         folder + finalName,
         encryption === 'none' ? zstdStream : encryption(zstdStream),
       )
-      if (readBack) await readAgain(finalName, { bytes, sha256 })
-      const { bytes: plainBytes, sha256: plainSha256 } = soFar()
+      if (readBack) await verifyReadBack(finalName, { bytes, sha256 })
+      const { bytes: plainBytes, sha256: plainSha256 } = getSizeAndDigest()
       const level = readBack ? 'stored' : 'decoded'
       const facts: BackupObject = { name: finalName, bytes, sha256, plainBytes, plainSha256, level, content: content() }
       objectsByName.set(finalName, facts)
@@ -96,7 +96,7 @@ export function createBackupWriter({
 
     async commit(metadata) {
       const sortedObjects = [...objectsByName.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
-      const sums = Buffer.from(formatChecksumsFile(sortedObjects))
+      const checksumsFile = Buffer.from(formatChecksumsFile(sortedObjects))
       const { dcosctl, started, finished, host, way, absent } = metadata
       const manifest: Manifest = {
         format: 'dcosctl-backup',
@@ -112,15 +112,15 @@ export function createBackupWriter({
         levels: { decoded: true, stored: readBack },
         objects: sortedObjects,
         absent: [...absent],
-        sums: sha256Hex(sums),
+        sums: sha256Hex(checksumsFile),
       }
       // Throws for an invalid manifest, before anything is written.
-      const bytes = serializeManifest(manifest)
+      const manifestBytes = serializeManifest(manifest)
       await assertFolderHasNoManifest(store, folder)
-      await readAgainAfterPut(checksumsFileName, sums)
+      await readAgainAfterPut(checksumsFileName, checksumsFile)
       if (signedBy !== 'nobody')
-        await readAgainAfterPut(signatureFileName, Buffer.from(createBackupSignature(bytes, signedBy)))
-      await createManifest(bytes)
+        await readAgainAfterPut(signatureFileName, Buffer.from(createBackupSignature(manifestBytes, signedBy)))
+      await createManifest(manifestBytes)
       isCommitted = true
       return manifest
     },
@@ -137,7 +137,7 @@ export function createBackupWriter({
 
   async function readAgainAfterPut(fileName: string, bytes: Buffer) {
     const putResult = await store.put(folder + fileName, bytesToStream(bytes))
-    if (readBack) await readAgain(fileName, putResult)
+    if (readBack) await verifyReadBack(fileName, putResult)
   }
 
   /**
@@ -158,10 +158,10 @@ export function createBackupWriter({
     throw failure ?? new StoreError('damaged', store.where, `${key} does not read back as it was written`)
   }
 
-  function manifestThere(manifestKey: string, length: number): Promise<Buffer | undefined> {
-    const bytes = store.get(manifestKey, { from: 0, to: length + 1 })
+  function manifestThere(manifestKey: string, expectedBytes: number): Promise<Buffer | undefined> {
+    const bodyPromise = store.get(manifestKey, { from: 0, to: expectedBytes + 1 })
     return ignoreMissing(
-      bytes.then(body => readStreamToBuffer(body, length + 1)),
+      bodyPromise.then(body => readStreamToBuffer(body, expectedBytes + 1)),
       isObjectNotFoundError,
     )
   }

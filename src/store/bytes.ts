@@ -6,20 +6,20 @@ import type { SizeAndDigest } from './store.ts'
 export interface MeasuredStream {
   readonly stream: AsyncIterable<Uint8Array>
   /** Returns the size and digest so far. They are final once the stream has ended. */
-  soFar(): SizeAndDigest
+  getSizeAndDigest(): SizeAndDigest
 }
 
 export function createMeasuredStream(source: AsyncIterable<Uint8Array>): MeasuredStream {
   const hash = createHash('sha256')
-  let bytes = 0
+  let byteCount = 0
   async function* pass() {
     for await (const chunk of source) {
       hash.update(chunk)
-      bytes += chunk.byteLength
+      byteCount += chunk.byteLength
       yield chunk
     }
   }
-  return { stream: pass(), soFar: () => ({ bytes, sha256: hash.copy().digest('hex') }) }
+  return { stream: pass(), getSizeAndDigest: () => ({ bytes: byteCount, sha256: hash.copy().digest('hex') }) }
 }
 
 /**
@@ -31,21 +31,21 @@ export async function* splitIntoChunks(
   pieceBytes: number,
   getBuffer: () => Buffer = () => Buffer.allocUnsafeSlow(pieceBytes),
 ): AsyncGenerator<Buffer, undefined> {
-  let piece = getBuffer()
+  let outputChunk = getBuffer()
   let filledBytes = 0
   for await (const inputChunk of source) {
     for (let offset = 0; offset < inputChunk.byteLength; ) {
       const slice = inputChunk.subarray(offset, offset + pieceBytes - filledBytes)
-      piece.set(slice, filledBytes)
+      outputChunk.set(slice, filledBytes)
       filledBytes += slice.byteLength
       offset += slice.byteLength
       if (filledBytes < pieceBytes) continue
-      yield piece
-      piece = getBuffer()
+      yield outputChunk
+      outputChunk = getBuffer()
       filledBytes = 0
     }
   }
-  if (filledBytes > 0) yield piece.subarray(0, filledBytes)
+  if (filledBytes > 0) yield outputChunk.subarray(0, filledBytes)
   return undefined
 }
 
@@ -56,18 +56,18 @@ export function sha256Hex(bytes: Uint8Array | string): string {
 
 /** Throws if the stream exceeds `atMost` bytes, because a few bytes can decompress to any size. */
 export async function* limitStreamSize(source: AsyncIterable<Uint8Array>, atMost: number): AsyncGenerator<Uint8Array> {
-  let bytes = 0
+  let byteCount = 0
   for await (const chunk of source) {
-    bytes += chunk.byteLength
-    if (bytes > atMost) throw new RangeError(`it has more than the ${atMost} plain bytes that its manifest says`)
+    byteCount += chunk.byteLength
+    if (byteCount > atMost) throw new RangeError(`it has more than the ${atMost} plain bytes that its manifest says`)
     yield chunk
   }
 }
 
 export async function measureStream(source: AsyncIterable<Uint8Array>): Promise<SizeAndDigest> {
-  const { stream, soFar } = createMeasuredStream(source)
+  const { stream, getSizeAndDigest } = createMeasuredStream(source)
   for await (const _ of stream);
-  return soFar()
+  return getSizeAndDigest()
 }
 
 /** Reads a small stream. @throws RangeError beyond `maxBytes` bytes, to protect our memory */

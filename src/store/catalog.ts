@@ -95,9 +95,9 @@ export async function openCatalog(
   options: CatalogOptions,
 ): Promise<BackupCatalog> {
   const { signers, now = new Date(), cache = createBackupMetadataCache() } = options
-  const folders = await listBackupFolders(store, cluster.name)
-  const finishedFolders = folders.filter(isFinishedBackupFolder)
-  const leftovers = folders
+  const backupFolders = await listBackupFolders(store, cluster.name)
+  const finishedFolders = backupFolders.filter(isFinishedBackupFolder)
+  const leftovers = backupFolders
     .filter(folder => !isFinishedBackupFolder(folder))
     .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
   const referenceByBackup = pairMisdatedBackupsWithReferences(finishedFolders, now)
@@ -118,10 +118,10 @@ export async function openCatalog(
     const referenceFolder = referenceByBackup.get(folder.backup)
     const [evidence, referenceBackup] = await Promise.all([read(folder), referenceFolder && read(referenceFolder)])
     if (evidence.kind !== 'whole') return { ...evidence, ...dateBackupByName(folder.backup) }
-    const isCredible = referenceBackup?.kind === 'whole' && referenceBackup.signed.by === 'trusted'
+    const isTrusted = referenceBackup?.kind === 'whole' && referenceBackup.signed.by === 'trusted'
     return assessBackup({
       ...evidence,
-      dating: determineBackupDate(evidence, isCredible ? referenceBackup : undefined, futureIds.has(evidence.backup)),
+      dating: determineBackupDate(evidence, isTrusted ? referenceBackup : undefined, futureIds.has(evidence.backup)),
     })
   }
 
@@ -150,16 +150,16 @@ export async function openCatalog(
     },
 
     async all() {
-      const entries = (await mapParallel(finishedFolders, maxConcurrentStoreRequests, entryOf)).toSorted(
+      const catalogEntries = (await mapParallel(finishedFolders, maxConcurrentStoreRequests, entryOf)).toSorted(
         compareBackupsOldestFirst,
       )
       return {
-        assessed: entries.filter(entry => entry.kind === 'whole'),
-        archived: entries.flatMap(entry => (entry.kind === 'archived' ? { backup: entry.backup } : [])),
-        damaged: entries.flatMap(entry =>
+        assessed: catalogEntries.filter(entry => entry.kind === 'whole'),
+        archived: catalogEntries.flatMap(entry => (entry.kind === 'archived' ? { backup: entry.backup } : [])),
+        damaged: catalogEntries.flatMap(entry =>
           entry.kind === 'damaged' ? { backup: entry.backup, why: entry.reason } : [],
         ),
-        foreign: entries.flatMap(entry =>
+        foreign: catalogEntries.flatMap(entry =>
           entry.kind === 'foreign' ? { backup: entry.backup, clusterId: entry.clusterId } : [],
         ),
         leftovers,
@@ -179,7 +179,7 @@ export async function findNewestCatalogEntry(
 
 /** Selects the manifests that fit into memory, smallest first, so that huge ones can't crowd out the real ones. */
 function smallestFirst(folders: readonly BackupFolder[]): ReadonlySet<string> {
-  const getManifestSize = ({ sizes }: BackupFolder) => sizes.get(manifestFileName) ?? 0
+  const getManifestSize = ({ sizeByObjectName }: BackupFolder) => sizeByObjectName.get(manifestFileName) ?? 0
   const idsInBudget = new Set<string>()
   let bytesLeft = maxManifestBytesInAll
   for (const folder of folders.toSorted((a, b) => getManifestSize(a) - getManifestSize(b))) {
@@ -200,7 +200,7 @@ async function readEvidence(
   signers: readonly TrustedSigner[],
   cache: BackupMetadataCache,
 ): Promise<Read> {
-  const { backup, written, sizes, hasArchivedObjects } = folder
+  const { backup, written, sizeByObjectName, hasArchivedObjects } = folder
   try {
     const cachedManifest = cache.manifests.get(backup)
     const result = cachedManifest ? { manifest: cachedManifest } : await readManifest(store, cluster.name, backup)
@@ -208,17 +208,17 @@ async function readEvidence(
     const { manifest } = result
     cache.manifests.set(backup, manifest)
     if (manifest.cluster.id !== cluster.id) return { kind: 'foreign', clusterId: manifest.cluster.id }
-    const [signed, verified, restoredAt] = await Promise.all([
-      sizes.has(signatureFileName)
+    const [signatureStatus, verified, restoredAt] = await Promise.all([
+      sizeByObjectName.has(signatureFileName)
         ? (cache.signatures.get(backup) ?? checkBackupSignature(store, cluster.name, manifest, signers))
         : ({ by: 'nobody' } as const),
-      folder.hasRecord ? readVerificationRecord(store, cluster, backup, signers) : undefined,
-      folder.restored && readLastRestoreTime(store, cluster.name, backup, folder.restored),
+      folder.hasVerificationRecord ? readVerificationRecord(store, cluster, backup, signers) : undefined,
+      folder.restoreRecordAt && readLastRestoreTime(store, cluster.name, backup, folder.restoreRecordAt),
     ])
-    if (signed.by === 'trusted') cache.signatures.set(backup, signed)
+    if (signatureStatus.by === 'trusted') cache.signatures.set(backup, signatureStatus)
     const verification = verified?.signed.by === 'trusted' ? verified : undefined
-    const listingFields = { backup, written, sizes, hasArchivedObjects }
-    return { kind: 'whole', ...listingFields, manifest, signed, verified, verification, restoredAt }
+    const listingFields = { backup, written, sizes: sizeByObjectName, hasArchivedObjects }
+    return { kind: 'whole', ...listingFields, manifest, signed: signatureStatus, verified, verification, restoredAt }
   } catch (error) {
     if (isObjectArchivedError(error)) return { kind: 'archived' }
     throw error

@@ -41,16 +41,16 @@ export function decompressStream(source: AsyncIterable<Uint8Array>): AsyncIterab
 /** Yields the stage's output, and propagates backpressure and errors from either end. */
 async function* through(transform: Transform, startFeeding: () => Promise<void>): AsyncGenerator<Uint8Array> {
   const feedPromise = startFeeding()
-  let feedFailure: { readonly of: unknown } | undefined
-  feedPromise.catch((of: unknown) => {
-    feedFailure = { of }
+  let feedFailure: { readonly feedError: unknown } | undefined
+  feedPromise.catch((feedError: unknown) => {
+    feedFailure = { feedError }
     transform.destroy()
   })
   try {
     for await (const chunk of transform) yield chunk
     await feedPromise
   } catch (error) {
-    throw feedFailure === undefined ? error : feedFailure.of
+    throw feedFailure === undefined ? error : feedFailure.feedError
   } finally {
     transform.destroy()
   }
@@ -61,15 +61,15 @@ async function* through(transform: Transform, startFeeding: () => Promise<void>)
  * collector busy.
  */
 async function feed(source: AsyncIterable<Uint8Array>, compressor: Transform): Promise<void> {
-  let [next, other] = [Buffer.allocUnsafeSlow(compressionChunkBytes), Buffer.allocUnsafeSlow(compressionChunkBytes)]
+  let [spare, active] = [Buffer.allocUnsafeSlow(compressionChunkBytes), Buffer.allocUnsafeSlow(compressionChunkBytes)]
   const swapBuffers = () => {
-    ;[next, other] = [other, next]
-    return other
+    ;[spare, active] = [active, spare]
+    return active
   }
   let pendingWrite = Promise.resolve(true)
-  for await (const piece of splitIntoChunks(whileOpen(source, compressor), compressionChunkBytes, swapBuffers)) {
+  for await (const inputChunk of splitIntoChunks(whileOpen(source, compressor), compressionChunkBytes, swapBuffers)) {
     if (!(await pendingWrite)) throw endedBefore()
-    pendingWrite = writeAndWait(compressor, piece)
+    pendingWrite = writeAndWait(compressor, inputChunk)
   }
   if (!(await pendingWrite)) throw endedBefore()
   compressor.end()

@@ -12,7 +12,7 @@ const factsSchema = z.record(z.string(), z.json())
 const unknownContentSchema = z.codec(
   factsSchema.refine(({ kind }) => !known.has(kind), 'lacks a field of its kind'),
   z.object({ kind: z.literal('unknown'), written: factsSchema }),
-  { decode: written => ({ kind: 'unknown' as const, written }), encode: ({ written }) => written },
+  { decode: rawContent => ({ kind: 'unknown' as const, written: rawContent }), encode: ({ written }) => written },
 )
 
 const [firstKind, ...otherKinds] = backupObjectKinds

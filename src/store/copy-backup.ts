@@ -29,11 +29,11 @@ export interface CopyBackupOptions {
 export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptions, manifest: Manifest): Promise<void> {
   const folder = getBackupFolder(cluster, manifest.backup)
   if (await hasManifest(to, cluster, manifest)) return
-  const signature = await readStreamToBuffer(
+  const signatureBytes = await readStreamToBuffer(
     await from.get(folder + signatureFileName, { from: 0, to: maxSignatureBytes }),
     maxSignatureBytes,
   )
-  const signatureCheck = checkSignature(serializeManifest(manifest), signature.toString('latin1'), signers)
+  const signatureCheck = checkSignature(serializeManifest(manifest), signatureBytes.toString('latin1'), signers)
   if (signatureCheck.by !== 'trusted')
     throw new StoreError('damaged', from.where, `${manifest.backup} is ${formatSignatureStatus(signatureCheck)}`)
 
@@ -44,7 +44,7 @@ export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptio
   for (const backupObject of manifest.objects)
     await writeAndVerify(backupObject.name, readVerifiedObject(from, folder + backupObject.name, backupObject))
   await writeAndVerify(checksumsFileName, bytesToStream(Buffer.from(formatChecksumsFile(manifest.objects))))
-  await writeAndVerify(signatureFileName, bytesToStream(signature))
+  await writeAndVerify(signatureFileName, bytesToStream(signatureBytes))
   await to.createExclusive(folder + manifestFileName, serializeManifest(manifest))
   if (!(await hasManifest(to, cluster, manifest))) throw notReadBack(to, folder + manifestFileName)
 }
@@ -54,9 +54,9 @@ export async function copyBackup({ from, to, cluster, signers }: CopyBackupOptio
  * never stored.
  */
 async function* readVerifiedObject(store: Store, key: string, expected: SizeAndDigest): AsyncGenerator<Uint8Array> {
-  const { stream, soFar } = createMeasuredStream(await store.get(key, { from: 0, to: expected.bytes + 1 }))
+  const { stream, getSizeAndDigest } = createMeasuredStream(await store.get(key, { from: 0, to: expected.bytes + 1 }))
   yield* stream
-  if (soFar().sha256 !== expected.sha256) throw new StoreError('damaged', store.where, `${key} is damaged`)
+  if (getSizeAndDigest().sha256 !== expected.sha256) throw new StoreError('damaged', store.where, `${key} is damaged`)
 }
 
 /** True if the store already has this manifest. @throws StoreError if it has a different or damaged one */
@@ -67,5 +67,5 @@ async function hasManifest(store: Store, cluster: ClusterNameAndId, manifest: Ma
   throw new StoreError('damaged', store.where, `${manifest.backup} has another manifest there, or a damaged one`)
 }
 
-const notReadBack = (store: Store, key: string): StoreError =>
-  new StoreError('damaged', store.where, `${key} does not read back as it was written`)
+const notReadBack = (store: Store, objectKey: string): StoreError =>
+  new StoreError('damaged', store.where, `${objectKey} does not read back as it was written`)

@@ -6,14 +6,14 @@ import type { Store } from './store.ts'
 export function withStoreDebugLog(store: Store): Store {
   const toOperation = (purpose: string): DebugLogOperation => ({ kind: 'store', node: basename(store.where), purpose })
 
-  async function* listing<T>(purpose: string, items: AsyncIterable<T>): AsyncGenerator<T> {
+  async function* listing<T>(purpose: string, listedItems: AsyncIterable<T>): AsyncGenerator<T> {
     const listStartMs = performance.now()
     let itemCount = 0
     let errorText: string | undefined
     try {
-      for await (const item of items) {
+      for await (const listedItem of listedItems) {
         itemCount += 1
-        yield item
+        yield listedItem
       }
     } catch (error) {
       errorText = formatErrorForLog(error)

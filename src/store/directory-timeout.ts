@@ -23,7 +23,7 @@ const maxConcurrentCalls = 3
  */
 const abandoned: unknown[] = []
 
-export type HungMountGuard = <T>(call: () => Promise<T>) => Promise<T>
+export type HungMountGuard = <T>(fileSystemCall: () => Promise<T>) => Promise<T>
 
 const guards = new Map<string, HungMountGuard>()
 
@@ -55,34 +55,34 @@ export function createHungMountGuard(storePath: string, tickIntervalMs = tickMs)
       tickTimer = undefined
     } else if (++silentTicks === maxSilentTicks) {
       queuedStarts.length = 0
-      for (const giveUp of giveUpCallbacks) giveUp()
+      for (const failWithTimeout of giveUpCallbacks) failWithTimeout()
       giveUpCallbacks.clear()
     }
   }
 
-  return <T>(call: () => Promise<T>) =>
+  return <T>(fileSystemCall: () => Promise<T>) =>
     new Promise<T>((resolve, reject) => {
-      const giveUp = () => {
-        abandoned.push(call)
+      const failWithTimeout = () => {
+        abandoned.push(fileSystemCall)
         reject(createTimeoutError())
       }
-      if (silentTicks >= maxSilentTicks) return giveUp()
+      if (silentTicks >= maxSilentTicks) return failWithTimeout()
       const startCall = async () => {
         runningCount += 1
         tickTimer ??= setInterval(onTick, tickIntervalMs).unref()
         try {
-          const result = await trackPendingStoreCall('file', call)
-          if (!giveUpCallbacks.has(giveUp)) abandoned.push(result)
-          resolve(result)
+          const callResult = await trackPendingStoreCall('file', fileSystemCall)
+          if (!giveUpCallbacks.has(failWithTimeout)) abandoned.push(callResult)
+          resolve(callResult)
         } catch (error) {
           reject(error)
         }
-        giveUpCallbacks.delete(giveUp)
+        giveUpCallbacks.delete(failWithTimeout)
         runningCount -= 1
         silentTicks = 0
         queuedStarts.shift()?.()
       }
-      giveUpCallbacks.add(giveUp)
+      giveUpCallbacks.add(failWithTimeout)
       if (runningCount < maxConcurrentCalls) void startCall()
       else queuedStarts.push(startCall)
     })

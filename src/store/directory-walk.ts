@@ -5,32 +5,32 @@ import { join } from 'node:path'
 import { ignoreMissing } from '../base/errors.ts'
 import type { ListedObject } from './store.ts'
 
-type ErrorWrapper = <T>(failureMessage: string, work: () => Promise<T>) => Promise<T>
+type ErrorWrapper = <T>(failureMessage: string, fileOperation: () => Promise<T>) => Promise<T>
 
 /** Yields all files whose key begins with `prefix`, including unfinished ones. Ignores symbolic links. */
 export async function* walkStoreDirectory(
   root: string,
-  prefix: string,
+  keyPrefix: string,
   withStoreErrors: ErrorWrapper,
 ): AsyncGenerator<ListedObject> {
-  yield* below(root, prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix, withStoreErrors)
+  yield* below(root, keyPrefix.slice(0, keyPrefix.lastIndexOf('/') + 1), keyPrefix, withStoreErrors)
 }
 
 async function* below(
-  root: string,
-  folder: string,
-  prefix: string,
+  storeRoot: string,
+  folderKey: string,
+  keyPrefix: string,
   withStoreErrors: ErrorWrapper,
 ): AsyncGenerator<ListedObject> {
-  const entries = await withStoreErrors(`can't list ${folder}`, () => entriesOf(join(root, folder)))
-  for (const { name, isFolder } of entries) {
-    const key = folder + name
+  const folderEntries = await withStoreErrors(`can't list ${folderKey}`, () => entriesOf(join(storeRoot, folderKey)))
+  for (const { name, isFolder } of folderEntries) {
+    const objectKey = folderKey + name
     if (isFolder) {
-      if (`${key}/`.startsWith(prefix) || prefix.startsWith(`${key}/`))
-        yield* below(root, `${key}/`, prefix, withStoreErrors)
-    } else if (key.startsWith(prefix)) {
-      const fileInfo = await withStoreErrors(`can't list ${key}`, () => factsOf(join(root, key)))
-      if (fileInfo !== undefined) yield { key, ...fileInfo }
+      if (`${objectKey}/`.startsWith(keyPrefix) || keyPrefix.startsWith(`${objectKey}/`))
+        yield* below(storeRoot, `${objectKey}/`, keyPrefix, withStoreErrors)
+    } else if (objectKey.startsWith(keyPrefix)) {
+      const sizeAndTime = await withStoreErrors(`can't list ${objectKey}`, () => factsOf(join(storeRoot, objectKey)))
+      if (sizeAndTime !== undefined) yield { key: objectKey, ...sizeAndTime }
     }
   }
 }

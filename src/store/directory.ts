@@ -23,11 +23,11 @@ import {
 
 /** Creates a store in `root`, which must exist: an unmounted share must not look like an empty store. */
 export function createDirectoryStore(
-  root: string,
+  rootPath: string,
   readMounts: () => Promise<FstabAndActualMountPoints> = readLocalMounts,
-  hungMountGuard: HungMountGuard = getHungMountGuard(resolve(root)),
+  hungMountGuard: HungMountGuard = getHungMountGuard(resolve(rootPath)),
 ): Store {
-  const where = resolve(root)
+  const where = resolve(rootPath)
   const assertRootExists = async () => {
     if (!(await stat(where)).isDirectory()) throw new StoreError('no-such-place', where, 'is not a directory')
     const missing = findMissingMount(where, await readMounts())
@@ -39,16 +39,16 @@ export function createDirectoryStore(
     assertValidStoreKey(where, key)
     return join(where, key)
   }
-  const withStoreErrors = async <T>(message: string, work: () => Promise<T>, isReadingObject = false): Promise<T> => {
+  const withStoreErrors = async <T>(failure: string, fsCall: () => Promise<T>, isReadingObject = false): Promise<T> => {
     try {
-      return await hungMountGuard(work)
+      return await hungMountGuard(fsCall)
     } catch (error) {
-      throw directoryStoreError(where, message, error, isReadingObject)
+      throw directoryStoreError(where, failure, error, isReadingObject)
     }
   }
-  async function* files(prefix: string) {
+  async function* files(keyPrefix: string) {
     await withStoreErrors("can't list", assertRootExists)
-    yield* walkStoreDirectory(where, prefix, withStoreErrors)
+    yield* walkStoreDirectory(where, keyPrefix, withStoreErrors)
   }
 
   const store: Store = {
@@ -58,7 +58,7 @@ export function createDirectoryStore(
       await withStoreErrors(`can't write ${key}`, assertRootExists)
       const tempFile = await withStoreErrors(`can't write ${key}`, () => openUnfinished(where, filePath))
       try {
-        const writeResult = await write(tempFile.file, body, work => withStoreErrors(`can't write ${key}`, work))
+        const writeResult = await write(tempFile.file, body, fsCall => withStoreErrors(`can't write ${key}`, fsCall))
         await withStoreErrors(`can't finish ${key}`, async () => {
           await rename(tempFile.path, filePath)
           await fsyncFolder(dirname(filePath))
@@ -73,7 +73,7 @@ export function createDirectoryStore(
     },
     async get(key, range) {
       const filePath = keyToPath(key)
-      const withReadErrors = <T>(work: () => Promise<T>) => withStoreErrors(`can't read ${key}`, work, true)
+      const withReadErrors = <T>(fsCall: () => Promise<T>) => withStoreErrors(`can't read ${key}`, fsCall, true)
       return read(await withReadErrors(() => open(filePath, readFlags | constants.O_NOFOLLOW)), range, withReadErrors)
     },
     async *list(prefix) {
@@ -92,7 +92,7 @@ export function createDirectoryStore(
       await withStoreErrors(`can't create ${key}`, assertRootExists)
       const tempFile = await withStoreErrors(`can't create ${key}`, () => openUnfinished(where, filePath))
       try {
-        await write(tempFile.file, bytesToStream(bytes), work => withStoreErrors(`can't create ${key}`, work))
+        await write(tempFile.file, bytesToStream(bytes), fsCall => withStoreErrors(`can't create ${key}`, fsCall))
         return await withStoreErrors(`can't create ${key}`, () => claimName(tempFile.path, filePath))
       } finally {
         await withStoreErrors(`can't create ${key}`, async () => {
@@ -106,8 +106,8 @@ export function createDirectoryStore(
     async *unfinished(prefix) {
       for await (const { key, modifiedAt } of files(prefix)) {
         if (!lastPart(key).startsWith(unfinishedFilePrefix)) continue
-        const discard = () => withStoreErrors(`can't remove ${key}`, () => remove(where, join(where, key)))
-        yield { key, since: modifiedAt, discard }
+        const discardFile = () => withStoreErrors(`can't remove ${key}`, () => remove(where, join(where, key)))
+        yield { key, since: modifiedAt, discard: discardFile }
       }
     },
     async check() {
@@ -155,9 +155,9 @@ async function openUnfinished(root: string, finalPath: string): Promise<{ file: 
 
 /** Creates missing folders and syncs their parents to disk. */
 async function makeFolders(root: string, folder: string): Promise<void> {
-  const firstCreated = await mkdir(folder, { recursive: true, mode: 0o700 })
-  if (firstCreated === undefined) return
-  for (let made = folder; made.length >= firstCreated.length && made !== root; made = dirname(made)) {
+  const firstCreatedFolder = await mkdir(folder, { recursive: true, mode: 0o700 })
+  if (firstCreatedFolder === undefined) return
+  for (let made = folder; made.length >= firstCreatedFolder.length && made !== root; made = dirname(made)) {
     await fsyncFolder(dirname(made))
   }
 }
@@ -174,9 +174,9 @@ const maxUnsyncedBytes = 32 * 1024 * 1024
 async function write(
   file: FileHandle,
   body: AsyncIterable<Uint8Array>,
-  withStoreErrors: (work: () => Promise<void>) => Promise<void>,
+  withStoreErrors: (fsCall: () => Promise<void>) => Promise<void>,
 ): Promise<SizeAndDigest> {
-  const { stream, soFar } = createMeasuredStream(body)
+  const { stream, getSizeAndDigest } = createMeasuredStream(body)
   let unsyncedBytes = 0
   for await (const chunk of stream) {
     await withStoreErrors(() => file.writeFile(chunk)) // writeFile writes the whole chunk at the file's current position.
@@ -186,7 +186,7 @@ async function write(
     unsyncedBytes = 0
   }
   await withStoreErrors(() => file.sync())
-  return soFar()
+  return getSizeAndDigest()
 }
 
 async function claimName(tempPath: string, finalPath: string): Promise<'created' | 'exists'> {
@@ -203,7 +203,7 @@ async function claimName(tempPath: string, finalPath: string): Promise<'created'
 async function* read(
   file: FileHandle,
   range: ByteRange | undefined,
-  withReadErrors: <T>(work: () => Promise<T>) => Promise<T>,
+  withReadErrors: <T>(fsCall: () => Promise<T>) => Promise<T>,
 ): AsyncGenerator<Uint8Array> {
   try {
     const endOffset = range?.to ?? Number.POSITIVE_INFINITY
@@ -221,10 +221,10 @@ async function* read(
 }
 
 /** Removes a file, and any folders that this leaves empty. */
-async function remove(root: string, path: string): Promise<void> {
+async function remove(storeRoot: string, filePath: string): Promise<void> {
   try {
-    await unlinkBelow(root, path)
-    for (let folder = dirname(path); folder !== root; folder = dirname(folder)) await rmdir(folder)
+    await unlinkBelow(storeRoot, filePath)
+    for (let parent = dirname(filePath); parent !== storeRoot; parent = dirname(parent)) await rmdir(parent)
   } catch (error) {
     if (!hasErrorCode(error, 'ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR')) throw error
   }
@@ -235,14 +235,14 @@ async function remove(root: string, path: string): Promise<void> {
  * files elsewhere.
  * @throws ELOOP for a link that belongs to neither us nor root
  */
-async function unlinkBelow(root: string, path: string): Promise<void> {
-  const folderNames = relative(root, dirname(path)).split('/')
-  let folderHandle = await open(root, constants.O_RDONLY | constants.O_DIRECTORY)
+async function unlinkBelow(storeRoot: string, path: string): Promise<void> {
+  const folderNames = relative(storeRoot, dirname(path)).split('/')
+  let folderHandle = await open(storeRoot, constants.O_RDONLY | constants.O_DIRECTORY)
   try {
     for (const folderName of folderNames.filter(segment => segment !== '')) {
       const entryPath = `/proc/self/fd/${folderHandle.fd}/${folderName}`
-      const stats = await lstat(entryPath)
-      const isOurLink = stats.isSymbolicLink() && [0, process.geteuid?.()].includes(stats.uid)
+      const entryStats = await lstat(entryPath)
+      const isOurLink = entryStats.isSymbolicLink() && [0, process.geteuid?.()].includes(entryStats.uid)
       const subfolderHandle = await open(entryPath, readFlags | (isOurLink ? 0 : constants.O_NOFOLLOW))
       await folderHandle.close()
       folderHandle = subfolderHandle

@@ -9,10 +9,10 @@ export interface BackupFolder {
   readonly lastWrite: Date
   readonly bytes: number
   /** The size in bytes of each object, by its name in the folder. */
-  readonly sizes: ReadonlyMap<string, number>
-  readonly hasRecord: boolean
+  readonly sizeByObjectName: ReadonlyMap<string, number>
+  readonly hasVerificationRecord: boolean
   /** When the record of a restore was written. */
-  readonly restored: Date | undefined
+  readonly restoreRecordAt: Date | undefined
   /**
    * True if any object is in an archive storage class. The manifest may still be readable, because lifecycle rules skip
    * small objects.
@@ -40,21 +40,21 @@ export const getRestoreRecordKey = (clusterName: string, backupName: string): st
 export async function listBackupFolders(store: Store, cluster: string): Promise<readonly BackupFolder[]> {
   const foldersByBackup = new Map<
     string,
-    Omit<BackupFolder, 'hasRecord' | 'restored'> & { readonly sizes: Map<string, number> }
+    Omit<BackupFolder, 'hasVerificationRecord' | 'restoreRecordAt'> & { readonly sizeByObjectName: Map<string, number> }
   >()
   const recordTimeByKey = new Map<string, Date>()
   const add = ({ key, modifiedAt, bytes, isInArchive }: ListedObject, isUnfinished = false) => {
-    const [, backup = '', ...segments] = key.split('/')
-    const objectName = segments.join('/')
-    const knownFolder = foldersByBackup.get(backup)
+    const [, backupName = '', ...nameSegments] = key.split('/')
+    const objectName = nameSegments.join('/')
+    const knownFolder = foldersByBackup.get(backupName)
     if (!isUnfinished && key.startsWith(getVerificationRecordKey(cluster, objectName.replace(/\.json.*/, ''))))
       recordTimeByKey.set(key, modifiedAt)
-    if (objectName === '' || !(knownFolder || isBackupId(backup))) return
-    const sizes = knownFolder?.sizes ?? new Map<string, number>()
-    if (!isUnfinished) sizes.set(objectName, bytes)
-    foldersByBackup.set(backup, {
-      backup,
-      sizes,
+    if (objectName === '' || !(knownFolder || isBackupId(backupName))) return
+    const sizeByObjectName = knownFolder?.sizeByObjectName ?? new Map<string, number>()
+    if (!isUnfinished) sizeByObjectName.set(objectName, bytes)
+    foldersByBackup.set(backupName, {
+      backup: backupName,
+      sizeByObjectName,
       written: bytes > 0 && objectName === manifestFileName ? modifiedAt : knownFolder?.written,
       lastWrite: knownFolder && knownFolder.lastWrite > modifiedAt ? knownFolder.lastWrite : modifiedAt,
       bytes: bytes + (knownFolder?.bytes ?? 0),
@@ -66,8 +66,8 @@ export async function listBackupFolders(store: Store, cluster: string): Promise<
   return [...foldersByBackup.values()]
     .map(folder => ({
       ...folder,
-      hasRecord: recordTimeByKey.has(getVerificationRecordKey(cluster, folder.backup)),
-      restored: recordTimeByKey.get(getRestoreRecordKey(cluster, folder.backup)),
+      hasVerificationRecord: recordTimeByKey.has(getVerificationRecordKey(cluster, folder.backup)),
+      restoreRecordAt: recordTimeByKey.get(getRestoreRecordKey(cluster, folder.backup)),
     }))
     .sort((a, b) => (a.backup < b.backup ? -1 : 1))
 }

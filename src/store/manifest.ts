@@ -29,7 +29,7 @@ export const storedObjectNameSchema = z
   .string()
   .max(400)
   .regex(/^[A-Za-z0-9_][A-Za-z0-9._@+=-]*(\/[A-Za-z0-9_][A-Za-z0-9._@+=-]*)*$/, 'is not a name of an object')
-  .refine(name => !reservedNames.includes(name), 'is kept for the backup itself')
+  .refine(objectName => !reservedNames.includes(objectName), 'is kept for the backup itself')
 
 /**
  * The schema of a one-line text. Such text is printed before the signature is checked, so it must not be able to fake
@@ -80,9 +80,9 @@ export type BackupObjectOfKind<K extends ObjectContent['kind']> = BackupObject &
 }
 
 export const hasObjectKind = <K extends ObjectContent['kind']>(
-  object: BackupObject,
+  backupObject: BackupObject,
   kind: K,
-): object is BackupObjectOfKind<K> => object.content.kind === kind
+): backupObject is BackupObjectOfKind<K> => backupObject.content.kind === kind
 
 /** Returns the name without the suffixes of compression and encryption, such as `nodes/m1.tar`. */
 export const getPlainObjectName = ({ name }: BackupObject): string => name.replace(/\.zst(\.age)?$/, '')
@@ -105,9 +105,9 @@ export function isBackupId(name: string): boolean {
  * @throws ZodError for an invalid manifest, RangeError for one that is too large to be read again
  */
 export function serializeManifest(manifest: Manifest): Buffer {
-  const encoded = z.encode(manifestSchema, manifest)
-  manifestSchema.parse(encoded) // `encode` misses faults within arrays that have a minimum (zod 4.6).
-  const jsonText = JSON.stringify(sorted(encoded), undefined, 2)
+  const encodedManifest = z.encode(manifestSchema, manifest)
+  manifestSchema.parse(encodedManifest) // `encode` misses faults within arrays that have a minimum (zod 4.6).
+  const jsonText = JSON.stringify(sorted(encodedManifest), undefined, 2)
   const hashedBytes = Buffer.from(`${jsonText.slice(0, -'\n}'.length)},\n`)
   if (hashedBytes.length > maxManifestBytes - 100)
     throw new RangeError(`a manifest of ${hashedBytes.length} bytes is too large`)
@@ -135,8 +135,8 @@ export function parseManifest(bytes: Uint8Array): Manifest {
   )
 }
 
-function lastLines(digest: string): string {
-  return `  "sha256": "${digest}"\n}\n`
+function lastLines(sha256: string): string {
+  return `  "sha256": "${sha256}"\n}\n`
 }
 
 /** Sorts keys alphabetically, except at the top, where the order of the schema reads best. */

@@ -6,10 +6,10 @@ import type { DamagedObject } from './verify-backup.ts'
 export interface VerificationOutcome {
   readonly backup: string
   readonly clusterId: string
-  readonly at: string
+  readonly verifiedAt: string
   /** The highest level that succeeded, if any. */
   readonly reached: VerificationLevel | undefined
-  readonly failed: { readonly level: VerificationLevel; readonly why: string } | undefined
+  readonly failure: { readonly level: VerificationLevel; readonly why: string } | undefined
 }
 
 const rank = (level: VerificationLevel): number => verificationLevels.indexOf(level)
@@ -22,20 +22,20 @@ export function mergeVerificationResult(
   before: VerificationRecord | undefined,
   outcome: VerificationOutcome,
 ): VerificationRecord {
-  const { backup, clusterId, at, reached, failed } = outcome
+  const { backup, clusterId, verifiedAt: at, reached, failure } = outcome
   const levelTimes = verificationLevels.map((level): readonly [VerificationLevel, string | undefined] => {
     if (reached && rank(level) <= rank(reached)) return [level, at]
-    if (failed && rank(level) >= rank(failed.level)) return [level, undefined]
+    if (failure && rank(level) >= rank(failure.level)) return [level, undefined]
     return [level, before?.reached[level]]
   })
-  const stillFailed = before?.failed && (!reached || rank(before.failed.level) > rank(reached)) ? before.failed : null
+  const oldFailure = before?.failed && (!reached || rank(before.failed.level) > rank(reached)) ? before.failed : null
   return {
     format: 'dcosctl-verified',
     version: 1,
     backup,
     clusterId,
     reached: Object.fromEntries(levelTimes.filter(([, verifiedAt]) => verifiedAt !== undefined)),
-    failed: failed ? { at, level: failed.level, why: failed.why.slice(0, maxReasonChars) } : stillFailed,
+    failed: failure ? { at, level: failure.level, why: failure.why.slice(0, maxReasonChars) } : oldFailure,
   }
 }
 
@@ -54,17 +54,17 @@ export const formatVerificationFindings = (damagedObjects: readonly DamagedObjec
  */
 export function parseFailedObjectNames(failureText: string, { objects }: Manifest): readonly string[] {
   const allNames = objects.map(({ name }) => name)
-  const isNamed = (name: string) => `; ${failureText}`.includes(`; ${name}: `)
+  const isNamed = (objectName: string) => `; ${failureText}`.includes(`; ${objectName}: `)
   const failedNames = allNames.filter(isNamed)
-  const isUnderstood = failedNames.length > 0 || isNamed(checksumsFileName) || failureText.includes(': surplus: ')
-  return isUnderstood && failureText.length < maxReasonChars ? failedNames : allNames
+  const isTextRecognized = failedNames.length > 0 || isNamed(checksumsFileName) || failureText.includes(': surplus: ')
+  return isTextRecognized && failureText.length < maxReasonChars ? failedNames : allNames
 }
 
 /** The highest level reached, and when. */
 export function getHighestVerifiedLevel({
   reached,
 }: VerificationRecord): { readonly level: VerificationLevel; readonly at: string } | undefined {
-  const level = verificationLevels.findLast(candidateLevel => reached[candidateLevel] !== undefined)
-  const verifiedAt = level && reached[level]
-  return level && verifiedAt ? { level, at: verifiedAt } : undefined
+  const highestLevel = verificationLevels.findLast(candidateLevel => reached[candidateLevel] !== undefined)
+  const verifiedAt = highestLevel && reached[highestLevel]
+  return highestLevel && verifiedAt ? { level: highestLevel, at: verifiedAt } : undefined
 }

@@ -14,11 +14,11 @@ export interface FstabAndActualMountPoints {
  * be mounted there.
  */
 export async function readLocalMounts(): Promise<FstabAndActualMountPoints> {
-  const [fstab, mountinfo] = await Promise.all(
-    ['/etc/fstab', '/proc/self/mountinfo'].map(file => ignoreMissing(readFile(file, 'utf8'))),
+  const [fstabText, mountinfoText] = await Promise.all(
+    ['/etc/fstab', '/proc/self/mountinfo'].map(tablePath => ignoreMissing(readFile(tablePath, 'utf8'))),
   )
-  if (fstab === undefined || mountinfo === undefined) return { wanted: [], present: [] }
-  return parseMounts(fstab, mountinfo)
+  if (fstabText === undefined || mountinfoText === undefined) return { wanted: [], present: [] }
+  return parseMounts(fstabText, mountinfoText)
 }
 
 /** Extracts the mount points from fstab(5) and from proc_pid_mountinfo(5), where they are the fifth field. */
@@ -42,5 +42,5 @@ export function findMissingMount(path: string, { wanted, present }: FstabAndActu
   return expectedMount.length > findDeepest(present).length ? expectedMount : undefined
 }
 
-const unescaped = (field: string): string =>
-  field.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)))
+const unescaped = (escapedPath: string): string =>
+  escapedPath.replace(/\\([0-7]{3})/g, (_, octalDigits: string) => String.fromCharCode(Number.parseInt(octalDigits, 8)))

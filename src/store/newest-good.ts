@@ -31,16 +31,16 @@ export async function findNewestGoodBackup(
   catalog: BackupCatalog,
   isSuitable: (backup: AssessedBackup) => boolean = () => true,
 ): Promise<NewestGoodBackupResult> {
-  const passedOver: SkippedBackup[] = []
+  const skippedBackups: SkippedBackup[] = []
   let checkedCount = 0
   for await (const entry of catalog.newestFirst()) {
     const problem = getReasonBackupIsNotGood(entry)
-    if (entry.kind === 'whole' && !problem && isSuitable(entry)) return { newest: entry, passedOver }
+    if (entry.kind === 'whole' && !problem && isSuitable(entry)) return { newest: entry, passedOver: skippedBackups }
     if (problem)
-      passedOver.push({ backup: entry.backup, ...problem, ...(entry.kind === 'whole' && { assessed: entry }) })
+      skippedBackups.push({ backup: entry.backup, ...problem, ...(entry.kind === 'whole' && { assessed: entry }) })
     if (++checkedCount >= maxLookedAt) break
   }
-  return { newest: undefined, passedOver }
+  return { newest: undefined, passedOver: skippedBackups }
 }
 
 export function getReasonBackupIsNotGood(entry: CatalogEntryOfThisCluster): BackupProblem | undefined {

@@ -50,11 +50,11 @@ export async function* readBackupObject(
     if (error instanceof StoreError || error instanceof WrongIdentityError) throw error
     throw createDamageError(`is damaged: ${errorMessage(error)}`)
   }
-  const { sha256: plainSha256 } = measuredPlain.soFar()
+  const { sha256: plainSha256 } = measuredPlain.getSizeAndDigest()
   if (plainSha256 !== object.plainSha256)
     throw createDamageError(`has plain bytes with SHA-256 ${plainSha256}, not ${object.plainSha256}`)
   // Decompression may finish before the last stored bytes, which the digest also covers.
   for await (const _ of stored.stream);
-  const { sha256 } = stored.soFar()
+  const { sha256 } = stored.getSizeAndDigest()
   if (sha256 !== object.sha256) throw createDamageError(`has SHA-256 ${sha256}, not ${object.sha256}`)
 }

@@ -32,8 +32,8 @@ interface Received {
 type Readable = Received & { readonly manifest: Manifest }
 
 const nameMs = ({ backup }: Received): number => parseBackupIdTime(backup).getTime()
-const isAfter = (timestampMs: number, time: Date): boolean => timestampMs > time.getTime() + maxClockSkewMs
-export const isAheadOfStoreClock = (entry: Received): boolean => isAfter(nameMs(entry), entry.written)
+const isAfter = (timestampMs: number, limit: Date): boolean => timestampMs > limit.getTime() + maxClockSkewMs
+export const isAheadOfStoreClock = (backup: Received): boolean => isAfter(nameMs(backup), backup.written)
 
 /**
  * For each backup whose name conflicts with the store's timestamps, returns the backup to compare it with.
@@ -48,15 +48,15 @@ export function pairMisdatedBackupsWithReferences<T extends Received>(
   // only this host doubts the name, compare it with the last earlier backup on which the clocks agree.
   let lastPlausibleBackup: T | undefined
   const laterArrivals: T[] = []
-  for (const entry of sortedBackups) {
-    const isArrivalCredible = !isAfter(entry.written.getTime(), now)
+  for (const backup of sortedBackups) {
+    const isArrivalCredible = !isAfter(backup.written.getTime(), now)
     if (isArrivalCredible)
-      laterArrivals.length = laterArrivals.findLastIndex(({ written }) => written > entry.written) + 1
-    const isNameAhead = isAheadOfStoreClock(entry) || isAfter(nameMs(entry), now)
-    const referenceBackup = isAheadOfStoreClock(entry) ? laterArrivals.at(-1) : lastPlausibleBackup
-    if (isNameAhead && referenceBackup) witnesses.set(entry.backup, referenceBackup)
-    if (isArrivalCredible) laterArrivals.push(entry)
-    if (isArrivalCredible && !isNameAhead) lastPlausibleBackup = entry
+      laterArrivals.length = laterArrivals.findLastIndex(({ written }) => written > backup.written) + 1
+    const isNameAhead = isAheadOfStoreClock(backup) || isAfter(nameMs(backup), now)
+    const referenceBackup = isAheadOfStoreClock(backup) ? laterArrivals.at(-1) : lastPlausibleBackup
+    if (isNameAhead && referenceBackup) witnesses.set(backup.backup, referenceBackup)
+    if (isArrivalCredible) laterArrivals.push(backup)
+    if (isArrivalCredible && !isNameAhead) lastPlausibleBackup = backup
   }
   // A backup may be dated too early if one with a later name arrived before it.
   let latestEntry: T | undefined
@@ -81,15 +81,15 @@ const maxLeapMs = 27 * 60 * 60 * 1000
  * @param sortedBackups the backups, sorted by name
  */
 export function findFutureDatedBackups(sortedBackups: readonly Received[], now: Date): ReadonlySet<string> {
-  const getLeadMs = (entry: Received) => Math.max(0, nameMs(entry) - entry.written.getTime())
-  const futureIds = new Set<string>()
-  let previous: Received | undefined
+  const getLeadMs = (backup: Received) => Math.max(0, nameMs(backup) - backup.written.getTime())
+  const futureDatedIds = new Set<string>()
+  let lastGood: Received | undefined
   for (const entry of sortedBackups) {
-    const hasLeapt = previous && entry.written >= previous.written && getLeadMs(entry) - getLeadMs(previous) > maxLeapMs
-    if (hasLeapt || (isAheadOfStoreClock(entry) && isAfter(nameMs(entry), now))) futureIds.add(entry.backup)
-    else previous = entry
+    const hasLeapt = lastGood && entry.written >= lastGood.written && getLeadMs(entry) - getLeadMs(lastGood) > maxLeapMs
+    if (hasLeapt || (isAheadOfStoreClock(entry) && isAfter(nameMs(entry), now))) futureDatedIds.add(entry.backup)
+    else lastGood = entry
   }
-  return futureIds
+  return futureDatedIds
 }
 
 /**
@@ -101,8 +101,8 @@ export const getLatestPossibleBackupDate = (entry: Received, reference: Received
   takenAt: reference && reference.backup > entry.backup ? afterBoth(entry, reference) : parseBackupIdTime(entry.backup),
 })
 
-const afterBoth = (entry: Received, referenceBackup: Received): Date =>
-  new Date(Math.max(entry.written.getTime(), nameMs(referenceBackup) + 1))
+const afterBoth = (backup: Received, referenceBackup: Received): Date =>
+  new Date(Math.max(backup.written.getTime(), nameMs(referenceBackup) + 1))
 
 /**
  * Decides when a backup was really taken.
@@ -110,27 +110,27 @@ const afterBoth = (entry: Received, referenceBackup: Received): Date =>
  * @param isInFuture the result of `findFutureDatedBackups` for this backup
  */
 export function determineBackupDate(
-  entry: Readable,
+  backup: Readable,
   witness: Readable | undefined,
   isInFuture: boolean,
 ): BackupDateWithClockVerdict {
   const byName: BackupDateWithClockVerdict = {
-    ...dateBackupByName(entry.backup),
+    ...dateBackupByName(backup.backup),
     ...(isInFuture && { misdated: 'too-late' }),
   }
   if (!witness) return byName
-  const [ownZxid, referenceZxid] = [getBackupZxid(entry.manifest), getBackupZxid(witness.manifest)]
+  const [ownZxid, referenceZxid] = [getBackupZxid(backup.manifest), getBackupZxid(witness.manifest)]
   const isNewerState = ownZxid !== undefined && referenceZxid !== undefined && ownZxid > referenceZxid
   const isOlderState = ownZxid !== undefined && referenceZxid !== undefined && ownZxid < referenceZxid
-  if (witness.backup > entry.backup) {
-    if (!isNewerState || hasBackupShrunkSharply(entry.manifest, witness.manifest)) return byName
+  if (witness.backup > backup.backup) {
+    if (!isNewerState || hasBackupShrunkSharply(backup.manifest, witness.manifest)) return byName
     // The clock may have been right: an upgrade that pauses before its backup takes it later than its name says.
-    const isClockWrong = isAfter(entry.written.getTime(), new Date(entry.manifest.finished))
-    return { ...byName, takenAt: afterBoth(entry, witness), ...(isClockWrong && { misdated: 'too-early' }) }
+    const isClockWrong = isAfter(backup.written.getTime(), new Date(backup.manifest.finished))
+    return { ...byName, takenAt: afterBoth(backup, witness), ...(isClockWrong && { misdated: 'too-early' }) }
   }
-  const isOvertaken = isAheadOfStoreClock(entry) ? witness.written > entry.written && !isNewerState : isOlderState
-  if (!isOvertaken) return byName
-  return { ...byName, takenAt: new Date(Math.min(entry.written.getTime(), nameMs(witness) - 1)), misdated: 'too-late' }
+  const isNamedTooLate = isAheadOfStoreClock(backup) ? witness.written > backup.written && !isNewerState : isOlderState
+  if (!isNamedTooLate) return byName
+  return { ...byName, takenAt: new Date(Math.min(backup.written.getTime(), nameMs(witness) - 1)), misdated: 'too-late' }
 }
 
 /** Returns the zxid of the ZooKeeper state in the backup. */

@@ -20,14 +20,14 @@ export type ManifestReadResult =
  * Reads a backup's manifest. A missing or damaged one is reported in the result.
  * @throws StoreError if the store fails
  */
-export async function readManifest(store: Store, clusterName: string, backup: string): Promise<ManifestReadResult> {
+export async function readManifest(store: Store, clusterName: string, backupName: string): Promise<ManifestReadResult> {
   try {
     const manifestBytes = await readStreamToBuffer(
-      await store.get(`${clusterName}/${backup}/${manifestFileName}`),
+      await store.get(`${clusterName}/${backupName}/${manifestFileName}`),
       maxManifestBytes,
     )
     const manifest = parseManifest(manifestBytes)
-    if (manifest.backup === backup) return { manifest }
+    if (manifest.backup === backupName) return { manifest }
     return { problem: `it is the manifest of ${manifest.backup}`, missing: false }
   } catch (error) {
     if (isObjectNotFoundError(error)) return { problem: 'there is no manifest: this is not a backup', missing: true }

@@ -19,7 +19,7 @@ export async function recordBackupRemoval(store: Store, cluster: string, backup:
  * @throws StoreError
  */
 export async function clearRemovalRecord(store: Store, clusterName: string, backupName: string): Promise<void> {
-  const isDeniedError = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
+  const isDeniedError = (error: unknown) => error instanceof StoreError && error.kind === 'denied'
   if (await wasBackupRemovedOnPurpose(store, clusterName, backupName))
     await ignoreMissing(store.delete([removedKey(clusterName, backupName)]), isDeniedError)
 }
@@ -35,11 +35,11 @@ export const wasBackupRemovedOnPurpose = (store: Store, clusterName: string, bac
  * True if the store has an object with this key, even an archived one.
  * @throws StoreError
  */
-export async function storeHasObject(store: Store, key: string): Promise<boolean> {
+export async function storeHasObject(store: Store, objectKey: string): Promise<boolean> {
   try {
     return (
       (await ignoreMissing(
-        store.get(key, { from: 0, to: 1 }).then(body => Array.fromAsync(body)),
+        store.get(objectKey, { from: 0, to: 1 }).then(body => Array.fromAsync(body)),
         isObjectNotFoundError,
       )) !== undefined
     )

@@ -54,7 +54,7 @@ export const allRestoreKinds: readonly RestoreKind[] = [
 ]
 
 /** True for the databases that only later versions of DC/OS have. */
-const isDatabase = (kind: RestoreKind): boolean => kind === 'etcd' || kind === 'iam'
+const isDatabase = (restoreKind: RestoreKind): boolean => restoreKind === 'etcd' || restoreKind === 'iam'
 
 /** The objects that a restore of this kind reads. */
 export const getObjectsForRestore = (manifest: Manifest, kind: RestoreKind): readonly BackupObject[] =>
@@ -64,15 +64,15 @@ export const getObjectsForRestore = (manifest: Manifest, kind: RestoreKind): rea
 export const getEnsembleMembers = ({
   objects,
 }: Manifest): readonly { readonly name: string; readonly address: string }[] | undefined =>
-  objects.find(object => hasObjectKind(object, 'cluster-file'))?.content.members
+  objects.find(backupObject => hasObjectKind(backupObject, 'cluster-file'))?.content.members
 
 /** Returns the connection string, if the backup was taken by that alone. */
 export const getBackupConnectionString = ({ objects }: Manifest): string | undefined =>
-  objects.find(object => hasObjectKind(object, 'cluster-file'))?.content.connect
+  objects.find(backupObject => hasObjectKind(backupObject, 'cluster-file'))?.content.connect
 
 export function parseBackupConnectionString(manifest: Manifest): ConnectionString | undefined {
-  const parsed = parseConnectionString(getBackupConnectionString(manifest) ?? '')
-  return 'servers' in parsed ? parsed : undefined
+  const parseResult = parseConnectionString(getBackupConnectionString(manifest) ?? '')
+  return 'servers' in parseResult ? parseResult : undefined
 }
 
 /** Returns the chroot that the backup's paths are below. Empty if there is none. */
@@ -83,7 +83,7 @@ export const getBackupChroot = (manifest: Manifest): string => parseBackupConnec
  * backup finds after a loss.
  */
 export function isBackupOfEmptyTree(manifest: Manifest): boolean {
-  const znodesContent = manifest.objects.find(object => hasObjectKind(object, 'zookeeper-znodes'))?.content
+  const znodesContent = manifest.objects.find(backupObject => hasObjectKind(backupObject, 'zookeeper-znodes'))?.content
   const chroot = parseBackupConnectionString(manifest)?.chroot
   if (!znodesContent || chroot === undefined) return false
   const builtInZnodeCount = znodesContent.serverVersion.startsWith('3.4.') ? 3 : 4
@@ -137,9 +137,9 @@ export function checkReplicatedLogsRestorable({ objects }: Pick<Manifest, 'objec
   const logCopies = objects.filter(object => hasObjectKind(object, 'replicated-logs')).map(({ content }) => content)
   const completeCopy = logCopies.find(logCopy => concernsOf(logCopy).length === 0)
   if (completeCopy === undefined) {
-    const reasons = logCopies.map(logCopy => `of ${logCopy.from}: ${concernsOf(logCopy).join('; ')}`)
-    if (reasons.length === 0) return { can: 'absent' }
-    return { can: 'no', why: `has only incomplete logs, ${reasons.join('; ')}` }
+    const incompleteReasons = logCopies.map(logCopy => `of ${logCopy.from}: ${concernsOf(logCopy).join('; ')}`)
+    if (incompleteReasons.length === 0) return { can: 'absent' }
+    return { can: 'no', why: `has only incomplete logs, ${incompleteReasons.join('; ')}` }
   }
   const { behind = [], notCompared } = completeCopy
   if (behind.length > 0)
@@ -185,10 +185,10 @@ export function getClusterKindOfBackup(manifest: Manifest): HasClusterKind {
 export const getRestoreKindsForBackup = (manifest: Manifest): readonly RestoreKind[] =>
   keepItemsSupportedByCluster(
     getClusterKindOfBackup(manifest),
-    allRestoreKinds.map(kind => ({ what: kind, needs: clusterFeatureByRestoreKind[kind] })),
+    allRestoreKinds.map(restoreKind => ({ what: restoreKind, needs: clusterFeatureByRestoreKind[restoreKind] })),
   )
     .map(({ what }) => what)
-    .filter(kind => !isDatabase(kind) || getObjectsForRestore(manifest, kind).length > 0)
+    .filter(restoreKind => !isDatabase(restoreKind) || getObjectsForRestore(manifest, restoreKind).length > 0)
 
 interface RestorabilityRules {
   /** The kind of restore whose objects `--only zookeeper` reads. */

@@ -24,10 +24,10 @@ export const recordBackupUsedForRestore = (
 export const copyRestoreRecord = (store: Store, clusterName: string, backup: string, restoredAt: Date): Promise<void> =>
   write(store, clusterName, backup, { firstWritten: restoredAt.toISOString() })
 
-async function write(store: Store, clusterName: string, backup: string, extraFields: object): Promise<void> {
-  const restoreRecord = { format: 'dcosctl-restored', version: 1, backup, ...extraFields }
+async function write(store: Store, clusterName: string, backupName: string, extraFields: object): Promise<void> {
+  const restoreRecord = { format: 'dcosctl-restored', version: 1, backup: backupName, ...extraFields }
   await store.put(
-    getRestoreRecordKey(clusterName, backup),
+    getRestoreRecordKey(clusterName, backupName),
     bytesToStream(Buffer.from(`${JSON.stringify(restoreRecord, undefined, 2)}\n`)),
   )
 }

@@ -27,11 +27,11 @@ export async function deleteS3Objects(
     await mapParallel(keys, 8, Key => ignoreMissing(client.send(new sdk.DeleteObjectCommand({ Bucket, Key })), isGone))
     return
   }
-  const errors = (batchResponse.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
-  const [firstError] = errors
+  const deleteErrors = (batchResponse.Errors ?? []).filter(({ Code }) => Code !== 'NoSuchKey')
+  const [firstError] = deleteErrors
   if (firstError === undefined) return
   const errorKind = firstError.Code === 'AccessDenied' ? 'denied' : 'other'
-  const detail = `${errors.length} of ${keys.length} are still there, ${firstError.Key} first: ${firstError.Code}`
+  const detail = `${deleteErrors.length} of ${keys.length} are still there, ${firstError.Key} first: ${firstError.Code}`
   throw new StoreError(errorKind, formatS3Location(options), `can't remove: ${detail} ${firstError.Message ?? ''}`)
 }
 

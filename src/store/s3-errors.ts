@@ -13,7 +13,7 @@ export interface S3ErrorContext {
   readonly bucket: string
   readonly endpoint: string | undefined
   readonly storageClass?: string | undefined
-  readonly profile?: string | undefined
+  readonly awsProfile?: string | undefined
   /** The access key id to show in messages. Undefined if no credentials were found. */
   readonly accessKeyId: string | undefined
   readonly proxy?: ProxyInUse | undefined
@@ -40,8 +40,8 @@ export function s3Error(context: S3ErrorContext, summary: string, error: unknown
   }
   const plain = explainProxyOrHostName(context, error) ?? explainClass(context, name) ?? explain(context, name, status)
   const { trouble, why, remedy } = mayComeFromProxy(error) ? mentionProxy(context, plain) : plain
-  const detail = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
-  return new StoreError(trouble, context.where, `${summary}: ${detail}`, {
+  const failureText = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
+  return new StoreError(trouble, context.where, `${summary}: ${failureText}`, {
     ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
     ...(remedy === undefined ? {} : { remedy }),
   })
@@ -50,9 +50,9 @@ export function s3Error(context: S3ErrorContext, summary: string, error: unknown
 /** The error's name in S3 or Node, and the HTTP status if there was a response. */
 export function getS3ErrorInfo(error: unknown): { name: string; status: number | undefined; message: string } {
   if (!(error instanceof Error)) return { name: '', status: undefined, message: String(error) }
-  const code = 'code' in error && typeof error.code === 'string' ? error.code : undefined
+  const errorCode = 'code' in error && typeof error.code === 'string' ? error.code : undefined
   const message = error.message === 'UnknownError' ? '' : error.message
-  return { name: code ?? error.name, status: statusOf(error), message }
+  return { name: errorCode ?? error.name, status: statusOf(error), message }
 }
 
 export const isS3AccessDenied = (error: unknown): boolean => getS3ErrorInfo(error).status === 403
@@ -83,7 +83,7 @@ const networkErrors = new Set([
 ])
 
 interface Explained {
-  readonly trouble: StoreError['trouble']
+  readonly trouble: StoreError['kind']
   readonly why?: string
   readonly remedy?: Suggestion
 }
@@ -100,8 +100,8 @@ const unknownCaErrorCodes = new Set([
 
 function explainClass({ storageClass }: S3ErrorContext, errorName: string): Explained | undefined {
   if (errorName === 'InvalidObjectState') {
-    const remedy = suggest`retrieve every object of the backup first, which takes hours:  aws s3api restore-object`
-    return { trouble: 'archived', why: 'it is archived', remedy }
+    const suggestion = suggest`retrieve every object of the backup first, which takes hours:  aws s3api restore-object`
+    return { trouble: 'archived', why: 'it is archived', remedy: suggestion }
   }
   // Ceph reports an unknown storage class only as InvalidArgument.
   if (storageClass === undefined || !['InvalidStorageClass', 'InvalidArgument'].includes(errorName)) return undefined
@@ -123,11 +123,11 @@ function explainProxyOrHostName({ bucket, endpoint }: S3ErrorContext, error: unk
   const bucketHost = `${bucket}.${endpointHost}`
   const { name, message } = getS3ErrorInfo(error)
   if (!message.includes(bucketHost)) return undefined
-  const remedy = suggest`if ${endpointHost} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
+  const suggestion = suggest`if ${endpointHost} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
-    return { trouble: 'unreachable', why: `this host can't resolve the name ${bucketHost}`, remedy }
+    return { trouble: 'unreachable', why: `this host can't resolve the name ${bucketHost}`, remedy: suggestion }
   if (name !== 'ERR_TLS_CERT_ALTNAME_INVALID') return undefined
-  return { trouble: 'unreachable', why: `the server's certificate is not for ${bucketHost}`, remedy }
+  return { trouble: 'unreachable', why: `the server's certificate is not for ${bucketHost}`, remedy: suggestion }
 }
 
 /** True for silence, and for an answer without the marks of S3. Some servers send their 404 without any. */
@@ -141,44 +141,44 @@ function mayComeFromProxy(error: unknown): boolean {
 function mentionProxy({ proxy }: S3ErrorContext, explanation: Explained): Explained {
   if (!proxy) return explanation
   const { trouble, why = 'the server refused', remedy } = explanation
-  const proxyHint = `have the proxy allow ${proxy.server}, or add that to NO_PROXY`
+  const proxyFix = `have the proxy allow ${proxy.targetHost}, or add that to NO_PROXY`
   return {
     trouble,
-    why: `${why}, unless the proxy ${proxy.address} is the cause`,
-    remedy: remedy === undefined ? proxyHint : prefixSuggestion(`${proxyHint}; if it is not the cause, `, remedy),
+    why: `${why}, unless the proxy ${proxy.proxyAddress} is the cause`,
+    remedy: remedy === undefined ? proxyFix : prefixSuggestion(`${proxyFix}; if it is not the cause, `, remedy),
   }
 }
 
 function explain(context: S3ErrorContext, name: string, status: number | undefined): Explained {
-  const { bucket, profile, accessKeyId } = context
+  const { bucket, awsProfile, accessKeyId } = context
   const accessKeyText = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
-  const profileHint = profile && `correct the profile ${profile} in ~/.aws`
+  const profileSuggestion = awsProfile && `correct the profile ${awsProfile} in ~/.aws`
   const { AWS_ACCESS_KEY_ID: envKeyId, AWS_PROFILE: envProfile = 'default' } = process.env
   const variableNamesText = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
-  const credentialsHint =
-    profileHint ??
+  const credentialsSuggestion =
+    profileSuggestion ??
     (envKeyId === accessKeyId
       ? `correct ${variableNamesText}`
       : `correct the profile ${envProfile} in ~/.aws/credentials, or set ${variableNamesText}`)
   if (name === 'NoSuchBucket') {
-    const remedy = `create the bucket or correct ${setting(context, 'bucket')}: ${bucket}`
-    return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy }
+    const suggestion = `create the bucket or correct ${setting(context, 'bucket')}: ${bucket}`
+    return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy: suggestion }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
   if (name === 'CredentialsProviderError') {
-    const remedy = profileHint ?? 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws'
-    return { trouble: 'denied', why: 'no credentials were found', remedy }
+    const suggestion = profileSuggestion ?? 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws'
+    return { trouble: 'denied', why: 'no credentials were found', remedy: suggestion }
   }
   if (name === 'InvalidAccessKeyId')
-    return { trouble: 'denied', why: `the server refuses the login ${accessKeyText}`, remedy: credentialsHint }
+    return { trouble: 'denied', why: `the server refuses the login ${accessKeyText}`, remedy: credentialsSuggestion }
   if (name === 'SignatureDoesNotMatch')
-    return { trouble: 'denied', why: `the secret is not the right one ${accessKeyText}`, remedy: credentialsHint }
+    return { trouble: 'denied', why: `the secret is not the right one ${accessKeyText}`, remedy: credentialsSuggestion }
   if (name === 'RequestTimeTooSkewed') {
     return { trouble: 'denied', why: "this host's clock is wrong", remedy: setClock }
   }
   if (name === 'ExpiredToken') {
-    const remedy = 'get new credentials: AWS_SESSION_TOKEN, or aws sso login'
-    return { trouble: 'denied', why: `the session has expired ${accessKeyText}`, remedy }
+    const suggestion = 'get new credentials: AWS_SESSION_TOKEN, or aws sso login'
+    return { trouble: 'denied', why: `the session has expired ${accessKeyText}`, remedy: suggestion }
   }
   if (name === 'PreconditionFailed') return { trouble: 'other', why: 'the object has been replaced' }
   if (name === 'PermanentRedirect' || name === 'AuthorizationHeaderMalformed' || status === 301) {
@@ -189,8 +189,8 @@ function explain(context: S3ErrorContext, name: string, status: number | undefin
     }
   }
   if (status === 401 || status === 403) {
-    const remedy = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold`
-    return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${accessKeyText}`, remedy }
+    const suggestion = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold`
+    return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${accessKeyText}`, remedy: suggestion }
   }
   if (name === 'QuotaExceeded' || name === 'StorageFull' || status === 507) {
     return { trouble: 'no-space', why: 'no room left', remedy: 'raise the quota or remove old backups' }
@@ -198,8 +198,8 @@ function explain(context: S3ErrorContext, name: string, status: number | undefin
   if (status === 429 || status === 503)
     return { trouble: 'busy', why: 'the server keeps asking to slow down', remedy: 'try again later' }
   if (status !== undefined && status >= 500 && status !== 501) {
-    const remedy = "look at the server's own log"
-    return { trouble: 'other', why: 'the server keeps failing', remedy }
+    const suggestion = "look at the server's own log"
+    return { trouble: 'other', why: 'the server keeps failing', remedy: suggestion }
   }
   if (status === 411 || status === 501)
     return { trouble: 'unsupported', why: 'this server lacks a feature that dcosctl needs' }
@@ -210,30 +210,30 @@ function explain(context: S3ErrorContext, name: string, status: number | undefin
 function explainNetwork(context: S3ErrorContext, name: string): Explained {
   const { endpoint } = context
   const [serverName, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']
-  const unreachable = (why: string, remedy: Suggestion): Explained => ({ trouble: 'unreachable', why, remedy })
+  const asUnreachable = (why: string, remedy: Suggestion): Explained => ({ trouble: 'unreachable', why, remedy })
   const { hostname } = new URL(url)
   if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
-    return unreachable(
+    return asUnreachable(
       `this host can't resolve the name ${hostname}`,
       suggest`see what DNS says:  getent hosts ${hostname}`,
     )
   if (name === 'CERT_HAS_EXPIRED')
-    return unreachable(
+    return asUnreachable(
       `the certificate of ${serverName} has expired, or this host's clock is wrong`,
       suggest`if the clock is right, renew the certificate on the server; see its dates:  curl -vkI ${url}`,
     )
   if (name === 'CERT_NOT_YET_VALID')
-    return unreachable(`the certificate of ${serverName} is not valid yet, or this host's clock is wrong`, setClock)
+    return asUnreachable(`the certificate of ${serverName} is not valid yet, or this host's clock is wrong`, setClock)
   if (name === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return unreachable(
+    return asUnreachable(
       `the certificate of ${serverName} is for another name`,
       `correct ${setting(context, 'endpoint')} in the cluster file`,
     )
   if (unknownCaErrorCodes.has(name))
-    return unreachable(
+    return asUnreachable(
       `this host does not trust the certificate of ${serverName}`,
       suggest`if its CA is your own, pass it to dcosctl:  export NODE_EXTRA_CA_CERTS=/path/to/ca.pem`,
     )
-  if (networkErrors.has(name)) return unreachable(`${serverName} does not answer`, suggest`see why:  curl -v ${url}`)
+  if (networkErrors.has(name)) return asUnreachable(`${serverName} does not answer`, suggest`see why:  curl -v ${url}`)
   return { trouble: 'other' }
 }

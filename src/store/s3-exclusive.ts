@@ -5,9 +5,9 @@ import { getS3ErrorInfo, isS3NotImplemented } from './s3-errors.ts'
 import type { S3CreateParams, S3Sdk } from './s3-options.ts'
 
 export interface ExclusiveCreateOptions {
-  readonly to: { readonly Bucket: string; readonly Key: string }
-  readonly creation: S3CreateParams
-  readonly bytes: Uint8Array
+  readonly bucketAndKey: { readonly Bucket: string; readonly Key: string }
+  readonly createParams: S3CreateParams
+  readonly content: Uint8Array
   isThere(): Promise<boolean>
   /** Whether the object has exactly our bytes. */
   isOurs(): Promise<boolean>
@@ -19,20 +19,20 @@ export interface ExclusiveCreateOptions {
 export async function createS3ObjectExclusively(
   sdk: S3Sdk,
   client: S3Client,
-  { to, creation, bytes, isThere, isOurs }: ExclusiveCreateOptions,
+  { bucketAndKey, createParams, content, isThere, isOurs }: ExclusiveCreateOptions,
 ): Promise<'created' | 'exists'> {
   // Check first, because Ceph 16 ignores the condition on versioned buckets and Swift rejects it.
   if (await isThere()) return 'exists'
-  const putParams = { ...to, ...creation, Body: bytes }
+  const putParams = { ...bucketAndKey, ...createParams, Body: content }
   let conditionParams: { readonly IfNoneMatch?: '*' } = { IfNoneMatch: '*' }
-  for (let attempt = 1; ; attempt++) {
+  for (let attemptNumber = 1; ; attemptNumber++) {
     try {
       await client.send(new sdk.PutObjectCommand({ ...putParams, ...conditionParams }))
       return 'created'
     } catch (error) {
       const { status } = getS3ErrorInfo(error)
       // 409: another request is writing the object and may still fail.
-      if (status === 409 && attempt < 10) await pause(100 * attempt)
+      if (status === 409 && attemptNumber < 10) await pause(100 * attemptNumber)
       else if (isS3NotImplemented(error) && conditionParams.IfNoneMatch) conditionParams = {}
       else if (status !== 412) throw error
       // 412 after a retry: the object may come from our first attempt.

@@ -60,8 +60,8 @@ export async function* listMultipartUploads(
   bucketAndPrefix: Below,
 ): AsyncGenerator<MultipartUpload> {
   const seenMarkers = new Set<string>()
-  for (let markers = {}; ; ) {
-    const pagePromise = client.send(new sdk.ListMultipartUploadsCommand({ ...bucketAndPrefix, ...markers }))
+  for (let pageMarkers = {}; ; ) {
+    const pagePromise = client.send(new sdk.ListMultipartUploadsCommand({ ...bucketAndPrefix, ...pageMarkers }))
     const page = await ignoreMissing(pagePromise, error => isS3AccessDenied(error) || isS3NotImplemented(error))
     yield* page?.Uploads ?? []
     if (!page?.IsTruncated) return
@@ -72,6 +72,6 @@ export async function* listMultipartUploads(
     // Stop instead of failing: a server that does not continue the list must not block access to the backups.
     if (!nextMarkers.KeyMarker || seenMarkers.has(JSON.stringify(nextMarkers))) return
     seenMarkers.add(JSON.stringify(nextMarkers))
-    markers = nextMarkers
+    pageMarkers = nextMarkers
   }
 }

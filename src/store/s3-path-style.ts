@@ -29,7 +29,7 @@ export async function usesPathStyle(
 
 /** A proxy looks the name up only when it gets a request. Without one, a connection is enough. */
 async function tryToReach(server: OutboundDestination, proxyOptions: ProxyEnvironmentOptions): Promise<void> {
-  if (findProxy(server, proxyOptions.environment) === undefined) {
+  if (findProxy(server, proxyOptions.env) === undefined) {
     const socket = await connectOnRoute(server, { kind: 'direct' }).catch((error: unknown) => {
       throw error instanceof RouteClosedError ? error.cause : error
     })

@@ -29,9 +29,9 @@ interface SdkResponse {
 
 export interface ProxyInUse {
   /** Its host and port. */
-  readonly address: string
+  readonly proxyAddress: string
   /** The host that is reached through it. */
-  readonly server: string
+  readonly targetHost: string
 }
 
 const lastServers = new WeakMap<RequestHandler, OutboundDestination>()
@@ -46,27 +46,27 @@ export const isS3Answer = (headers: OutboundAnswer['headers']): boolean =>
  * Our request bodies are in memory, and can be sent again.
  */
 export function routeThroughProxy(
-  handler: RequestHandler,
+  requestHandler: RequestHandler,
   createHandler: (route: OutboundRoute) => RequestHandler,
   proxyOptions: ProxyEnvironmentOptions,
 ): void {
-  const directHandler = { handle: handler.handle.bind(handler) }
+  const directHandler = { handle: requestHandler.handle.bind(requestHandler) }
   const handlersByRoute = new Map<string, RequestHandler>()
-  const handlerOf = (route: OutboundRoute) => {
+  const handlerFor = (route: OutboundRoute) => {
     const routeKey = `${route.kind} ${route.kind === 'direct' ? '' : route.proxy}`
     const routeHandler = handlersByRoute.get(routeKey) ?? createHandler(route)
     handlersByRoute.set(routeKey, routeHandler)
     return routeHandler
   }
-  handler.handle = async (request: SdkRequest, options?: { readonly abortSignal?: unknown }) => {
+  requestHandler.handle = async (request: SdkRequest, options?: { readonly abortSignal?: unknown }) => {
     const url = new URL(`${request.protocol}//${request.hostname}:${request.port ?? ''}`)
     const signal = options?.abortSignal instanceof AbortSignal ? options.abortSignal : new AbortController().signal
     const destination = urlToDestination(url)
-    lastServers.set(handler, destination)
+    lastServers.set(requestHandler, destination)
     const { answer } = await sendOutbound(destination, proxyOptions, signal, async (route, abortSignal) => {
-      const { path, headers } = addressRequest(route, { ...request, host: url.host })
-      const routed = { ...request, path, headers: { ...request.headers, ...headers } }
-      const { response }: { response: SdkResponse } = await (route ? handlerOf(route) : directHandler).handle(routed, {
+      const { path, routeHeaders } = addressRequest(route, { ...request, host: url.host })
+      const routed = { ...request, path, headers: { ...request.headers, ...routeHeaders } }
+      const { response }: { response: SdkResponse } = await (route ? handlerFor(route) : directHandler).handle(routed, {
         ...options,
         abortSignal,
       })
@@ -86,6 +86,6 @@ export function routeThroughProxy(
 /** Returns the proxy through which the client's last request went, if any. */
 export function findLastProxy({ config }: S3Client, proxyOptions: ProxyEnvironmentOptions): ProxyInUse | undefined {
   const lastDestination = lastServers.get(config.requestHandler)
-  const address = lastDestination && findProxyInUse(lastDestination, proxyOptions)
-  return lastDestination && address ? { address, server: lastDestination.host } : undefined
+  const proxyAddress = lastDestination && findProxyInUse(lastDestination, proxyOptions)
+  return lastDestination && proxyAddress ? { proxyAddress, targetHost: lastDestination.host } : undefined
 }

@@ -6,7 +6,7 @@ import { ignoreMissing, OperationError } from '../base/errors.ts'
 import type { ByteRange } from './store.ts'
 
 type Open = (headers: { readonly Range?: string; readonly IfMatch?: string }) => Promise<GetObjectCommandOutput>
-type ErrorWrapper = <T>(work: () => Promise<T>) => Promise<T>
+type ErrorWrapper = <T>(s3Request: () => Promise<T>) => Promise<T>
 
 /** The number of consecutive broken connections to tolerate without receiving a byte. */
 const maxDrops = 3
@@ -44,26 +44,26 @@ async function* read(
 ): AsyncGenerator<Uint8Array> {
   const { ETag, ContentLength } = firstResponse
   const end = ContentLength === undefined ? undefined : from + ContentLength
-  const reopen = () =>
+  const reopenAtPosition = () =>
     withStoreErrors(() =>
       getObject({ Range: rangeOf(position, requestedEnd ?? end), ...(ETag === undefined ? {} : { IfMatch: ETag }) }),
     )
   let bodyIterator = bodyOf(firstResponse)
   let position = from
   try {
-    for (let dropCount = 0; ; ) {
+    for (let disconnectCount = 0; ; ) {
       const { chunk, dropped } = await next(bodyIterator)
       if (chunk !== undefined) {
-        dropCount = 0
+        disconnectCount = 0
         position += chunk.byteLength
         yield chunk
       } else if (dropped === undefined && (end === undefined || position === end)) {
         return
-      } else if (++dropCount > maxDrops || end === undefined) {
+      } else if (++disconnectCount > maxDrops || end === undefined) {
         const cause = dropped ?? new OperationError(`the body ended after ${position - from} of ${ContentLength} bytes`)
         await withStoreErrors(() => Promise.reject(cause))
       } else {
-        bodyIterator = bodyOf(await reopen())
+        bodyIterator = bodyOf(await reopenAtPosition())
       }
     }
   } finally {
@@ -76,11 +76,11 @@ function bodyOf({ Body }: GetObjectCommandOutput): AsyncIterator<Uint8Array> {
   return Body[Symbol.asyncIterator]()
 }
 
-async function next(body: AsyncIterator<Uint8Array>): Promise<{ chunk?: Uint8Array; dropped?: unknown }> {
+async function next(bodyIterator: AsyncIterator<Uint8Array>): Promise<{ chunk?: Uint8Array; dropped?: unknown }> {
   try {
-    const { done, value } = await body.next()
+    const { done, value } = await bodyIterator.next()
     return done ? {} : { chunk: value }
-  } catch (dropped) {
-    return { dropped }
+  } catch (readError) {
+    return { dropped: readError }
   }
 }

@@ -42,36 +42,36 @@ const isTimeout = (error: unknown): boolean =>
  */
 export async function sendUnlessServerStoppedAnswering<T>(
   hostAndPort: string,
-  limits: Limits,
-  send: (signal: AbortSignal) => Promise<T>,
+  timeouts: Limits,
+  sendRequest: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const { idleTimeoutMs, maxSilenceMs } = limits
+  const { idleTimeoutMs, maxSilenceMs } = timeouts
   const silence: Silence = silences.get(hostAndPort) ?? { first: undefined, givenUpAt: undefined, requests: new Set() }
   silences.set(hostAndPort, silence)
   const isServerGivenUp = () => silence.givenUpAt !== undefined && performance.now() - silence.givenUpAt < maxSilenceMs
-  const controller = new AbortController()
+  const abortController = new AbortController()
   let abortTimer: NodeJS.Timeout | undefined
   const request = {
     startedAt: performance.now(),
     shorten() {
       clearTimeout(abortTimer)
-      abortTimer = setTimeout(() => isServerGivenUp() && controller.abort(), maxSilenceMs / 30)
+      abortTimer = setTimeout(() => isServerGivenUp() && abortController.abort(), maxSilenceMs / 30)
     },
   }
   silence.requests.add(request)
   if (isServerGivenUp()) request.shorten()
   try {
-    const response = await trackPendingStoreCall('network', () => send(controller.signal))
+    const response = await trackPendingStoreCall('network', () => sendRequest(abortController.signal))
     silence.first = undefined
     silence.givenUpAt = undefined
     return response
   } catch (error) {
-    if (!controller.signal.aborted && !isTimeout(error)) throw error
+    if (!abortController.signal.aborted && !isTimeout(error)) throw error
     silence.requests.delete(request)
     const now = performance.now()
     silence.first ??= { timedOutAt: now, silentSince: Math.max(request.startedAt, now - longestStallMs(idleTimeoutMs)) }
     if (!isServerGivenUp()) {
-      if (!provesSilence(silence, request.startedAt, limits)) throw error
+      if (!provesSilence(silence, request.startedAt, timeouts)) throw error
       silence.givenUpAt = now
       for (const otherRequest of silence.requests) otherRequest.shorten()
     }

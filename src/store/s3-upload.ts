@@ -74,7 +74,7 @@ async function sendParts(
 ): Promise<CompletedPart[]> {
   const completedParts: CompletedPart[] = []
   const pendingUploads = new Set<Promise<void>>()
-  const failures: unknown[] = []
+  const partErrors: unknown[] = []
   const { ChecksumAlgorithm } = creation
   const sendPart = async (PartNumber: number, Body: Buffer) => {
     const partParams = { ...to, UploadId, PartNumber, Body, ...(ChecksumAlgorithm ? { ChecksumAlgorithm } : {}) }
@@ -84,7 +84,7 @@ async function sendParts(
   }
   const startPartUpload = async (partNumber: number, partBuffer: Buffer) => {
     const partUpload = sendPart(partNumber, partBuffer)
-      .catch(error => void failures.push(error))
+      .catch(error => void partErrors.push(error))
       .finally(() => pendingUploads.delete(partUpload))
     pendingUploads.add(partUpload)
     if (pendingUploads.size >= limits.partsAtOnce) await Promise.race(pendingUploads)
@@ -94,7 +94,7 @@ async function sendParts(
     let partNumber = 1
     await startPartUpload(partNumber, firstPart)
     for await (const partBuffer of laterParts) {
-      if (failures.length > 0) break
+      if (partErrors.length > 0) break
       if (++partNumber > maxParts) {
         throw new OperationError(`longer than ${maxParts} parts of ${limits.partBytes} bytes; larger parts are needed`)
       }
@@ -103,7 +103,7 @@ async function sendParts(
   } finally {
     await Promise.all(pendingUploads)
   }
-  if (failures.length > 0) throw failures[0]
+  if (partErrors.length > 0) throw partErrors[0]
   return completedParts.sort((a, b) => (a.PartNumber ?? 0) - (b.PartNumber ?? 0))
 }
 
@@ -114,17 +114,17 @@ async function sendParts(
 export async function abortMultipartUpload(
   sdk: S3Sdk,
   client: S3Client,
-  target: S3UploadOptions['to'],
+  bucketAndKey: S3UploadOptions['to'],
   UploadId: string,
 ): Promise<boolean> {
   for (const delayMs of [0, 200, 500, 1000, 2000, 4000]) {
     await pause(delayMs)
     try {
-      await client.send(new sdk.AbortMultipartUploadCommand({ ...target, UploadId }))
+      await client.send(new sdk.AbortMultipartUploadCommand({ ...bucketAndKey, UploadId }))
     } catch (error) {
       if (getS3ErrorInfo(error).name !== 'NoSuchUpload') return false
     }
-    if (await isGone(sdk, client, target, UploadId)) return true
+    if (await isGone(sdk, client, bucketAndKey, UploadId)) return true
   }
   return false
 }
@@ -147,7 +147,7 @@ async function isGone(
 export async function getUploadLastWriteTime(
   sdk: S3Sdk,
   client: S3Client,
-  target: S3UploadOptions['to'],
+  bucketAndKey: S3UploadOptions['to'],
   UploadId: string,
   initiatedAt: Date | undefined, // SeaweedFS does not report this time.
 ): Promise<Date | undefined> {
@@ -157,7 +157,7 @@ export async function getUploadLastWriteTime(
     for (;;) {
       const PartNumberMarker = String(partMarker)
       const { Parts = [], IsTruncated } = await client.send(
-        new sdk.ListPartsCommand({ ...target, UploadId, PartNumberMarker }),
+        new sdk.ListPartsCommand({ ...bucketAndKey, UploadId, PartNumberMarker }),
       )
       for (const { LastModified } of Parts) if (LastModified && (!last || LastModified > last)) last = LastModified
       // At the end, Ceph 16 still reports more, with marker 0. Only a higher marker counts.

@@ -53,22 +53,22 @@ export async function createS3Store(
       configKey: options.configKey,
       bucket: Bucket,
       endpoint: options.endpoint,
-      profile: options.profile,
+      awsProfile: options.profile,
       storageClass: options.storageClass,
       accessKeyId,
       proxy: findLastProxy(client, proxyOptions),
     }
   }
-  const withStoreErrors = async <T>(failureMessage: string, work: () => Promise<T>): Promise<T> => {
+  const withStoreErrors = async <T>(failureMessage: string, s3Request: () => Promise<T>): Promise<T> => {
     try {
-      return await work()
+      return await s3Request()
     } catch (error) {
       throw s3Error(await buildErrorContext(), failureMessage, error)
     }
   }
-  const wrapListing = async function* <T>(failureMessage: string, items: AsyncIterable<T>): AsyncGenerator<T> {
+  const wrapListing = async function* <T>(failureMessage: string, listing: AsyncIterable<T>): AsyncGenerator<T> {
     try {
-      yield* items
+      yield* listing
     } catch (error) {
       throw s3Error(await buildErrorContext(), failureMessage, error)
     }
@@ -84,37 +84,37 @@ export async function createS3Store(
     where: location,
     requireCredentials: () => withStoreErrors("can't log in", async () => void (await client.config.credentials())),
     async put(key, body) {
-      const to = toBucketAndKey(key)
-      let bodyFailure: { readonly ofBody: unknown } | undefined
-      const { stream, soFar } = createMeasuredStream(
+      const target = toBucketAndKey(key)
+      let bodyFailure: { readonly bodyError: unknown } | undefined
+      const { stream, getSizeAndDigest } = createMeasuredStream(
         (async function* () {
           try {
             yield* body
-          } catch (ofBody) {
-            bodyFailure = { ofBody }
-            throw ofBody
+          } catch (bodyError) {
+            bodyFailure = { bodyError }
+            throw bodyError
           }
         })(),
       )
       const createParams = buildS3CreateParams(options, getNow())
       try {
         await uploadS3Object(
-          { sdk, client, to, creation: createParams, limits: options.limits ?? defaultS3UploadLimits },
+          { sdk, client, to: target, creation: createParams, limits: options.limits ?? defaultS3UploadLimits },
           stream,
         )
-        const { ContentLength, ObjectLockMode } = await client.send(new sdk.HeadObjectCommand(to))
-        if (ContentLength !== soFar().bytes) {
-          const mismatchText = `the server holds ${ContentLength} bytes of the ${soFar().bytes} sent`
+        const { ContentLength, ObjectLockMode } = await client.send(new sdk.HeadObjectCommand(target))
+        if (ContentLength !== getSizeAndDigest().bytes) {
+          const mismatchText = `the server holds ${ContentLength} bytes of the ${getSizeAndDigest().bytes} sent`
           throw new StoreError('damaged', location, `can't write ${key}: ${mismatchText}`)
         }
         const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: RetainUntilDate } = createParams
         // Ceph 16 ignores Object Lock on multipart uploads.
         if (Mode !== undefined && RetainUntilDate !== undefined && ObjectLockMode === undefined) {
-          await client.send(new sdk.PutObjectRetentionCommand({ ...to, Retention: { Mode, RetainUntilDate } }))
+          await client.send(new sdk.PutObjectRetentionCommand({ ...target, Retention: { Mode, RetainUntilDate } }))
         }
-        return soFar()
+        return getSizeAndDigest()
       } catch (error) {
-        if (bodyFailure !== undefined) throw bodyFailure.ofBody
+        if (bodyFailure !== undefined) throw bodyFailure.bodyError
         throw s3Error(await buildErrorContext(), `can't write ${key}`, error)
       }
     },
@@ -122,11 +122,11 @@ export async function createS3Store(
       const objectLocation = toBucketAndKey(key)
       const getObject = (headers: { readonly Range?: string; readonly IfMatch?: string }) =>
         client.send(new sdk.GetObjectCommand({ ...objectLocation, ...headers }))
-      return await openResumableS3Body(range, getObject, work => withStoreErrors(`can't read ${key}`, work))
+      return await openResumableS3Body(range, getObject, request => withStoreErrors(`can't read ${key}`, request))
     },
     async *list(prefix) {
-      const objects = listS3Objects(sdk, client, { Bucket, Prefix: keyPrefix + prefix })
-      for await (const { Key, Size, LastModified, StorageClass } of wrapListing("can't list", objects)) {
+      const s3Objects = listS3Objects(sdk, client, { Bucket, Prefix: keyPrefix + prefix })
+      for await (const { Key, Size, LastModified, StorageClass } of wrapListing("can't list", s3Objects)) {
         if (Key === undefined || Size === undefined || LastModified === undefined || Key.endsWith('/')) continue
         const listedObject = { key: Key.slice(keyPrefix.length), bytes: Size, modifiedAt: LastModified }
         yield isArchiveStorageClass(StorageClass) ? { ...listedObject, isInArchive: true } : listedObject
@@ -138,15 +138,15 @@ export async function createS3Store(
         await withStoreErrors("can't remove", () => deleteS3Objects(sdk, client, options, keyBatch))
       }
     },
-    async createExclusive(key, bytes) {
-      const to = toBucketAndKey(key)
+    async createExclusive(key, content) {
+      const bucketAndKey = toBucketAndKey(key)
       const createParams = buildS3CreateParams(options, getNow())
-      const isThere = async () => {
+      const objectExists = async () => {
         for await (const listedObject of store.list(key)) return listedObject.key === key
         return false
       }
-      const isOurs = () => objectHasBytes(key, bytes)
-      const createOptions = { to, creation: createParams, bytes, isThere, isOurs }
+      const isOurs = () => objectHasBytes(key, content)
+      const createOptions = { bucketAndKey, createParams, content, isThere: objectExists, isOurs }
       return await withStoreErrors(`can't create ${key}`, () => createS3ObjectExclusively(sdk, client, createOptions))
     },
     async keptUntil(key) {
@@ -162,15 +162,15 @@ export async function createS3Store(
         // New objects get the null version, which a delete destroys (S3 User Guide, "versioning-suspended buckets").
         if (Status !== 'Enabled') {
           const message = `versioning of bucket ${Bucket} is suspended: what is deleted is gone, but versions from before cost money until a lifecycle rule removes them`
-          return { isCertain: false, isSuspended: true, message }
+          return { keepsAllVersions: false, isSuspended: true, message }
         }
         const message = `bucket ${Bucket} keeps old versions: deleted backups cost money until a lifecycle rule of the bucket removes those versions`
-        return { isCertain: true, message }
+        return { keepsAllVersions: true, message }
       } catch (error) {
         if (!isS3AccessDenied(error) && !isS3NotImplemented(error))
           throw s3Error(await buildErrorContext(), "can't ask whether the bucket keeps versions", error)
         const message = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
-        return { isCertain: false, message }
+        return { keepsAllVersions: false, message }
       }
     },
     async *unfinished(prefix) {
@@ -182,10 +182,10 @@ export async function createS3Store(
           const isAborted = await abortMultipartUpload(sdk, client, { Bucket, Key }, UploadId)
           if (!isAborted) throw new StoreError('other', location, `the unfinished upload of ${key} can't be removed`)
         }
-        const since = await withStoreErrors("can't look at an unfinished upload", () =>
+        const lastWriteAt = await withStoreErrors("can't look at an unfinished upload", () =>
           getUploadLastWriteTime(sdk, client, { Bucket, Key }, UploadId, Initiated),
         )
-        if (since !== undefined) yield { key, since, discard }
+        if (lastWriteAt !== undefined) yield { key, since: lastWriteAt, discard }
       }
     },
     async check() {
@@ -203,9 +203,9 @@ export async function createS3Store(
         return isExclusive ? [] : [`${location} lets two writers overwrite the same object`]
       } catch (error) {
         if (!isObjectArchivedError(error)) throw error
-        const remedy = 'use another storageClass, such as GLACIER_IR, and let a lifecycle rule archive old backups'
+        const suggestion = 'use another storageClass, such as GLACIER_IR, and let a lifecycle rule archive old backups'
         throw new StoreError('unsupported', location, "new objects are archived at once and can't be read back", {
-          remedy,
+          remedy: suggestion,
         })
       } finally {
         await store.delete([probeKey])

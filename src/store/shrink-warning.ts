@@ -12,11 +12,11 @@ import { type BackupShrinkage, backupShrinkCheckIdAndDefault, findBackupShrinkag
 export async function findShrinkageSinceEarlierBackups(
   catalog: BackupCatalog,
   backup: AssessedBackup,
-  limits: Readonly<Record<string, number>>,
+  checkLimits: Readonly<Record<string, number>>,
 ): Promise<readonly BackupShrinkage[]> {
   const olderManifests = (await findEarlierBackupsForShrinkCheck(catalog, backup)).map(({ manifest }) => manifest)
-  return findBackupShrinkage(backup.manifest, olderManifests, limits[backupShrinkCheckIdAndDefault.id])
+  return findBackupShrinkage(backup.manifest, olderManifests, checkLimits[backupShrinkCheckIdAndDefault.id])
 }
 
-export const formatShrinkWarning = (backupName: string, { before, says }: BackupShrinkage): Suggestion =>
-  suggest`Backup ${backupName} is far smaller than an earlier one: it has ${says}. See what is missing:  dcosctl backup diff ${before} ${backupName}`
+export const formatShrinkWarning = (backupName: string, { earlierBackup, says }: BackupShrinkage): Suggestion =>
+  suggest`Backup ${backupName} is far smaller than an earlier one: it has ${says}. See what is missing:  dcosctl backup diff ${earlierBackup} ${backupName}`

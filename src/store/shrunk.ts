@@ -29,7 +29,7 @@ export const exceedsShrinkLimit = (now: number, had: number, limit = backupShrin
 export interface BackupShrinkage {
   readonly figure: BackupCountKind
   /** The name of the earlier backup that had the higher count. */
-  readonly before: string
+  readonly earlierBackup: string
   /** A description such as `3 apps, 12 in BEFORE`. */
   readonly says: string
 }
@@ -52,7 +52,7 @@ export function findBackupShrinkage(
     const baseline = olderManifests.find(olderManifest => getBackupZnodeAndAppCounts(olderManifest).has(figure))
     const oldCount = (baseline && getBackupZnodeAndAppCounts(baseline, useSnapshotCount).get(figure)) ?? 0
     if (!baseline || !exceedsShrinkLimit(newCount, oldCount, limitPercent)) return []
-    return { figure, before: baseline.backup, says: `${newCount} ${figure}, ${oldCount} in ${baseline.backup}` }
+    return { figure, earlierBackup: baseline.backup, says: `${newCount} ${figure}, ${oldCount} in ${baseline.backup}` }
   })
 }
 

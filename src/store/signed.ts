@@ -29,20 +29,20 @@ export function parseSigner(line: string): TrustedSigner {
   if (base64 === undefined) throw new OperationError('holds no key of type ssh-ed25519')
   const publicKey = Buffer.from(base64, 'base64')
   parseEd25519PublicKey(publicKey)
-  const [name, signerOptions] = (nameAndOptions ?? '').trim().split(/ (.*)/)
+  const [signerName, signerOptions] = (nameAndOptions ?? '').trim().split(/ (.*)/)
   if (signerOptions && signerOptions !== `namespaces="${namespace}"`)
     throw new OperationError(`has options that dcosctl can't honour: ${signerOptions}`)
-  return { name: name || comment || sshKeyFingerprint(publicKey), publicKey }
+  return { name: signerName || comment || sshKeyFingerprint(publicKey), publicKey }
 }
 
-export const createBackupSignature = (bytes: Uint8Array, signingKey: PrivateSshKey): string =>
-  createSshSignature(bytes, namespace, signingKey)
+export const createBackupSignature = (bytesToSign: Uint8Array, signingKey: PrivateSshKey): string =>
+  createSshSignature(bytesToSign, namespace, signingKey)
 
 /** Checks a signature against the trusted keys. @param signatureText the signature, if there is one */
 export function checkSignature(
   signedBytes: Uint8Array,
   signatureText: string | undefined,
-  signers: readonly TrustedSigner[],
+  trustedSigners: readonly TrustedSigner[],
 ): SignatureStatus {
   if (signatureText === undefined) return { by: 'nobody' }
   let publicKey: Buffer
@@ -51,7 +51,7 @@ export function checkSignature(
   } catch (error) {
     return { by: 'bad-signature', why: error instanceof Error ? error.message : String(error) }
   }
-  const signer = signers.find(candidate => candidate.publicKey.equals(publicKey))
+  const signer = trustedSigners.find(trustedSigner => trustedSigner.publicKey.equals(publicKey))
   if (!signer)
     return { by: 'unknown-signer', fingerprint: sshKeyFingerprint(publicKey), key: formatSshPublicKey(publicKey) }
   return { by: 'trusted', name: signer.name, fingerprint: sshKeyFingerprint(publicKey) }
@@ -67,12 +67,12 @@ export async function checkBackupSignature(
   store: Store,
   clusterName: string,
   manifest: Manifest,
-  signers: readonly TrustedSigner[],
+  trustedSigners: readonly TrustedSigner[],
 ): Promise<SignatureStatus> {
-  const signaturePath = `${clusterName}/${manifest.backup}/${signatureFileName}`
+  const signatureKey = `${clusterName}/${manifest.backup}/${signatureFileName}`
   try {
-    const text = (await readStreamToBuffer(await store.get(signaturePath), maxSignatureBytes)).toString('latin1')
-    return checkSignature(serializeManifest(manifest), text, signers)
+    const text = (await readStreamToBuffer(await store.get(signatureKey), maxSignatureBytes)).toString('latin1')
+    return checkSignature(serializeManifest(manifest), text, trustedSigners)
   } catch (error) {
     if (isObjectNotFoundError(error)) return { by: 'nobody' }
     if (error instanceof RangeError) return { by: 'bad-signature', why: 'it is too long for a signature' }

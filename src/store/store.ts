@@ -37,7 +37,7 @@ export type ObjectLockStatus = Date | 'held' | 'unknown' | undefined
 
 interface OldVersions {
   /** True if everything deleted from now on stays as an old version. */
-  readonly isCertain: boolean
+  readonly keepsAllVersions: boolean
   /** True if versioning is suspended, so that only objects written before the suspension stay. */
   readonly isSuspended?: true
   readonly message: string
@@ -107,7 +107,7 @@ export type StoreErrorKind =
 
 /** An error of a store. It says what happened, where, and what to do. */
 export class StoreError extends OperationError {
-  readonly trouble: StoreErrorKind
+  readonly kind: StoreErrorKind
   readonly remedy: Suggestion | undefined
 
   constructor(
@@ -118,21 +118,21 @@ export class StoreError extends OperationError {
   ) {
     super(`${location}: ${message}`, { cause: options.cause })
     this.name = 'StoreError'
-    this.trouble = errorKind
+    this.kind = errorKind
     this.remedy = options.remedy
   }
 
   get logText(): string {
-    return this.trouble
+    return this.kind
   }
 }
 
 export function isObjectNotFoundError(error: unknown): error is StoreError {
-  return error instanceof StoreError && error.trouble === 'not-found'
+  return error instanceof StoreError && error.kind === 'not-found'
 }
 
 export const isObjectArchivedError = (error: unknown): boolean =>
-  error instanceof StoreError && error.trouble === 'archived'
+  error instanceof StoreError && error.kind === 'archived'
 
 /** The name prefix of unfinished files in a directory store. No key may contain it. */
 export const unfinishedFilePrefix = '.dcosctl-part-'

@@ -40,7 +40,7 @@ export interface IntegrityCheckResult {
 }
 
 /** Decodes an object, and throws if that fails. It need not read to the end. */
-export type ObjectDecoder = (object: BackupObject, plaintext: AsyncIterable<Uint8Array>) => Promise<void>
+export type ObjectDecoder = (backupObject: BackupObject, plaintext: AsyncIterable<Uint8Array>) => Promise<void>
 
 interface Decoding {
   readonly decode: ObjectDecoder
@@ -52,7 +52,7 @@ export interface VerifyOptions {
   /** `stored`: compare the bytes with the manifest. Otherwise also decompress and decode them. */
   readonly level: 'stored' | Decoding
   /** Called after each object. */
-  readonly progress?: (update: { readonly object: string; readonly bytes: number; readonly total: number }) => void
+  readonly onProgress?: (update: { readonly object: string; readonly bytes: number; readonly total: number }) => void
 }
 
 const maxConcurrentReads = 4
@@ -64,36 +64,36 @@ const maxConcurrentReads = 4
 export async function verifyBackupAgainstManifest(
   store: Store,
   clusterName: string,
-  backup: string,
-  { level, progress }: VerifyOptions,
+  backupName: string,
+  { level, onProgress }: VerifyOptions,
 ): Promise<IntegrityCheckResult> {
-  const folder = `${clusterName}/${backup}/`
-  const manifestResult = await readManifest(store, clusterName, backup)
+  const backupFolder = `${clusterName}/${backupName}/`
+  const manifestResult = await readManifest(store, clusterName, backupName)
   if (!('manifest' in manifestResult)) {
-    const fault = manifestResult.missing ? 'missing' : 'flipped'
+    const manifestFault = manifestResult.missing ? 'missing' : 'flipped'
     const manifestFinding: DamagedObject = {
       object: manifestFileName,
-      fault,
+      fault: manifestFault,
       saw: manifestResult.problem,
       wanted: 'a manifest with its own digest',
     }
-    return { backup, findings: [manifestFinding], objects: 0, bytes: 0 }
+    return { backup: backupName, findings: [manifestFinding], objects: 0, bytes: 0 }
   }
 
   const { manifest } = manifestResult
-  const findings: DamagedObject[] = await checkUnlisted(store, folder, manifest)
-  const total = manifest.objects.reduce((sum, { bytes }) => sum + bytes, 0)
+  const damagedObjects: DamagedObject[] = await checkUnlisted(store, backupFolder, manifest)
+  const totalBytes = manifest.objects.reduce((sum, { bytes }) => sum + bytes, 0)
   let doneBytes = 0
   const objectQueue = manifest.objects.values()
   let hasFailed = false
   const reader = async () => {
-    for (const object of objectQueue) {
+    for (const backupObject of objectQueue) {
       if (hasFailed) return
-      const decode = level === 'stored' ? undefined : (storedBytes: Bytes) => decoded(storedBytes, object, level)
-      const objectFinding = await checkObject(store, folder, object, decode)
-      if (objectFinding !== undefined) findings.push(objectFinding)
-      doneBytes += object.bytes
-      progress?.({ object: object.name, bytes: doneBytes, total })
+      const decode = level === 'stored' ? undefined : (storedBytes: Bytes) => decoded(storedBytes, backupObject, level)
+      const damagedObject = await checkObject(store, backupFolder, backupObject, decode)
+      if (damagedObject !== undefined) damagedObjects.push(damagedObject)
+      doneBytes += backupObject.bytes
+      onProgress?.({ object: backupObject.name, bytes: doneBytes, total: totalBytes })
     }
   }
   const stopOthers = (error: unknown) => {
@@ -102,8 +102,8 @@ export async function verifyBackupAgainstManifest(
   }
   const results = await Promise.allSettled(Array.from({ length: maxConcurrentReads }, () => reader().catch(stopOthers)))
   for (const readerResult of results) if (readerResult.status === 'rejected') throw readerResult.reason
-  findings.sort((a, b) => (a.object < b.object ? -1 : 1))
-  return { backup, findings, manifest, objects: manifest.objects.length, bytes: total }
+  damagedObjects.sort((a, b) => (a.object < b.object ? -1 : 1))
+  return { backup: backupName, findings: damagedObjects, manifest, objects: manifest.objects.length, bytes: totalBytes }
 }
 
 /** Returns those of the given objects whose bytes have changed. @throws StoreError if the store fails */
@@ -113,14 +113,14 @@ export async function findDamagedObjects(
   { backup }: Manifest,
   objects: readonly BackupObject[],
 ): Promise<readonly DamagedObject[]> {
-  const folder = `${clusterName}/${backup}/`
-  const findings = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, folder, object))
-  return findings.flatMap(finding => finding ?? [])
+  const backupFolder = `${clusterName}/${backup}/`
+  const damaged = await mapParallel(objects, maxConcurrentReads, object => checkObject(store, backupFolder, object))
+  return damaged.flatMap(damagedObject => damagedObject ?? [])
 }
 
 /** Checks what the manifest does not list: SHA256SUMS, and objects that don't belong here. */
 async function checkUnlisted(store: Store, folder: string, manifest: Manifest): Promise<DamagedObject[]> {
-  const findings: DamagedObject[] = []
+  const surplus: DamagedObject[] = []
   const named = new Set([
     manifestFileName,
     signatureFileName,
@@ -129,12 +129,12 @@ async function checkUnlisted(store: Store, folder: string, manifest: Manifest): 
   ])
   for (const { key, bytes } of await Array.fromAsync(store.list(folder))) {
     const object = key.slice(folder.length)
-    if (!named.has(object)) findings.push({ object, fault: 'surplus', saw: `${bytes} bytes`, wanted: 'nothing there' })
+    if (!named.has(object)) surplus.push({ object, fault: 'surplus', saw: `${bytes} bytes`, wanted: 'nothing there' })
   }
   const checksumsText = formatChecksumsFile(manifest.objects)
   const checksumsObject = { name: checksumsFileName, bytes: Buffer.byteLength(checksumsText), sha256: manifest.sums }
   const checksumsFinding = await checkObject(store, folder, checksumsObject)
-  return checksumsFinding === undefined ? findings : [...findings, checksumsFinding]
+  return checksumsFinding === undefined ? surplus : [...surplus, checksumsFinding]
 }
 
 type Bytes = AsyncIterable<Uint8Array>
@@ -153,22 +153,22 @@ async function checkObject(
     if (!isObjectNotFoundError(error)) throw error
     return { object: name, fault: 'missing', saw: 'nothing there', wanted: `${bytes} bytes` }
   }
-  const { stream, soFar } = createMeasuredStream(body)
+  const { stream, getSizeAndDigest } = createMeasuredStream(body)
   const keptOpenStream = keptOpen(stream)
   const decodeProblem = await findDecodeProblem?.(keptOpenStream)
   for await (const _ of keptOpenStream); // Read whatever decoding left, because the digest covers it too.
-  const seen = soFar()
-  if (seen.bytes < bytes) return sized('truncated')
-  if (seen.bytes > bytes) return sized('flipped')
-  if (seen.sha256 !== sha256) {
-    return { object: name, fault: 'flipped', saw: `SHA-256 ${seen.sha256}`, wanted: `SHA-256 ${sha256}` }
+  const measured = getSizeAndDigest()
+  if (measured.bytes < bytes) return sized('truncated')
+  if (measured.bytes > bytes) return sized('flipped')
+  if (measured.sha256 !== sha256) {
+    return { object: name, fault: 'flipped', saw: `SHA-256 ${measured.sha256}`, wanted: `SHA-256 ${sha256}` }
   }
   if (decodeProblem === undefined) return undefined
   if (decodeProblem instanceof WrongIdentityError) throw decodeProblem
   return { object: name, fault: 'not decodable', saw: decodeProblem, wanted: 'content that can be read' }
 
   function sized(fault: Fault): DamagedObject {
-    return { object: name, fault, saw: `${seen.bytes} bytes`, wanted: `${bytes} bytes` }
+    return { object: name, fault, saw: `${measured.bytes} bytes`, wanted: `${bytes} bytes` }
   }
 }
 
@@ -183,7 +183,7 @@ async function decoded(
 ): Promise<string | WrongIdentityError | undefined> {
   const encrypted = object.name.endsWith('.age')
   if (encrypted && decrypt === undefined) return 'it is encrypted, and no identity was given'
-  const { stream, soFar } = createMeasuredStream(
+  const { stream, getSizeAndDigest } = createMeasuredStream(
     limitStreamSize(decompressStream(encrypted && decrypt !== undefined ? decrypt(stored) : stored), object.plainBytes),
   )
   try {
@@ -195,9 +195,9 @@ async function decoded(
     if (error instanceof WrongIdentityError) return error
     return error instanceof Error ? error.message : String(error)
   }
-  const measurement = soFar()
-  if (measurement.sha256 === object.plainSha256) return undefined
-  return `${measurement.bytes} plain bytes with SHA-256 ${measurement.sha256}, not ${object.plainBytes} with ${object.plainSha256}`
+  const plainDigest = getSizeAndDigest()
+  if (plainDigest.sha256 === object.plainSha256) return undefined
+  return `${plainDigest.bytes} plain bytes with SHA-256 ${plainDigest.sha256}, not ${object.plainBytes} with ${object.plainSha256}`
 }
 
 /** Wraps a stream so that it stays open when its reader stops early, and another reader can take the rest. */

@@ -15,7 +15,7 @@ const wantedRate = 15_000
 const server = await startServer()
 try {
   const pipe = await openBatchClient({
-    dial: [{ name: 'server', connect: () => dialPort(server.port) }],
+    endpoints: [{ name: 'server', connect: () => dialPort(server.port) }],
     timeoutMs: 30_000,
   })
   const emptyCount = await server.countZnodes()

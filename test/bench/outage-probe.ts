@@ -22,10 +22,10 @@ function recordAnswer(): void {
 
 /** A new session needs a quorum, and `sync` the leader. */
 async function keepAsking(address: string): Promise<never> {
-  const dial = [{ name: address, connect: () => dialPort(Number(port), address) }]
+  const endpoints = [{ name: address, connect: () => dialPort(Number(port), address) }]
   for (; ; await pause(intervalMs)) {
     try {
-      const client = await openBatchClient({ dial, timeoutMs: 4000 })
+      const client = await openBatchClient({ endpoints, timeoutMs: 4000 })
       for (; ; await pause(intervalMs)) await client.sync().then(recordAnswer)
     } catch {
       // The server is down, or has no quorum yet.

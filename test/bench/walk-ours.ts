@@ -6,7 +6,7 @@ import { dialPort } from './dial-port.ts'
 const [port, top] = process.argv.slice(2)
 if (!port || !top) throw new Error('usage: walk-ours.ts PORT PATH')
 const pipe = await openBatchClient({
-  dial: [{ name: 'server', connect: () => dialPort(Number(port)) }],
+  endpoints: [{ name: 'server', connect: () => dialPort(Number(port)) }],
   timeoutMs: 30_000,
 })
 const trips: number[] = []

@@ -49,7 +49,7 @@ async function measured(command: string, args: readonly string[], wanted = tree.
 const server = await startServer()
 try {
   const pipe = await openBatchClient({
-    dial: [{ name: 'server', connect: () => dialPort(server.port) }],
+    endpoints: [{ name: 'server', connect: () => dialPort(server.port) }],
     timeoutMs: 30_000,
   })
   await restoreAll(pipe, tree)

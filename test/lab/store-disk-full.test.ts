@@ -30,7 +30,7 @@ describe('a disk of 4 MB', unless(labUnavailable({ s3: false })), () => {
     }
 
     await expect(store.put('cluster/old', large())).rejects.toMatchObject({
-      trouble: 'no-space',
+      kind: 'no-space',
       message: expect.stringContaining('no room left'),
       remedy: expect.stringContaining('make room'),
     })

@@ -46,7 +46,7 @@ describe('S3', unless(unavailable), async () => {
 
       // That it ends at all shows that it does not read on to the end of hours of backup.
       await expect(store.put('key', endless())).rejects.toMatchObject({
-        trouble: fault === 'reset' ? 'unreachable' : 'busy',
+        kind: fault === 'reset' ? 'unreachable' : 'busy',
       })
 
       expect(await keys(store, '')).toEqual([])

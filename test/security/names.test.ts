@@ -56,11 +56,11 @@ test('init gives each node another name, whatever they call themselves, and the 
         masters: found.slice(0, 3),
         agents: found.slice(3),
         access: { user: 'core', identities: [], knownHosts: [] },
-        jumpMaster: undefined,
+        jumpMasterAddress: undefined,
       },
       undefined,
     ),
-    { schema: '/opt/dcosctl/cluster-file.schema.json' },
+    { schemaPath: '/opt/dcosctl/cluster-file.schema.json' },
   )
   expect(await loadClusterFile([{ path, isFound: true }])).toMatchObject({
     file: { masters: [{ name: '10.0.0.1' }, { name: '10.0.0.2' }, { name: 'm3' }] },

@@ -114,9 +114,9 @@ test('a line of znodes without an end is damage, not memory', async () => {
 
 test('a node that begins the mark of an exit and never ends it has its words passed on', () => {
   const out = createScriptOutputParser('token', true)
-  out.take(Buffer.from('\ntoken ready\n'))
+  out.extractOutput(Buffer.from('\ntoken ready\n'))
 
-  expect(out.take(Buffer.from(`\ntoken exit ${'0'.repeat(1000)}`)).length).toBeGreaterThan(1000)
+  expect(out.extractOutput(Buffer.from(`\ntoken exit ${'0'.repeat(1000)}`)).length).toBeGreaterThan(1000)
 })
 
 test('the output of a step that has no line ends is said in parts', async () => {
@@ -132,7 +132,7 @@ test('the output of a step that has no line ends is said in parts', async () => 
 
   const step = { run: 'r', part: 'masters/m1/upgrade' }
   await followNodeStep(async () => ({ ...host, run }), step, {
-    log: line => said.push(line.length),
+    onLine: line => said.push(line.length),
     giveUpAfterMs: 1000,
   })
 
@@ -160,7 +160,7 @@ test.each<[what: string, apps: readonly object[]]>([
   const located = parseDefinitions('apps.json', JSON.stringify(apps.map(app => ({ id: '/a', cmd: 'a', ...app }))))
   const amounts = { cpus: 1, mem: 1, disk: 1, gpus: 1 }
   const agents: readonly AgentCapacity[] = [{ hostname: 'a'.repeat(60), attributes: {}, resources: [['*', amounts]] }]
-  if ('mistakes' in located) throw new Error('this is JSON')
+  if ('problems' in located) throw new Error('this is JSON')
   const cluster = { agents, apps: [], groups: [], settings: { ...recordedSettings, newGroupsEnforceRole: false } }
   // Each pattern runs as a script, with a time limit of its own.
   const patterns = vi.spyOn(Script.prototype, 'runInContext')

@@ -78,7 +78,7 @@ test.each([
   ['%h', { host: 'a1,option' }],
   ['%r', { user: '`true`' }],
   ['%r', { user: '-n' }],
-  ['%h', { jump: "a1'b'" }],
+  ['%h', { jumpHosts: "a1'b'" }],
 ])('a name that is not plain never gets into a ProxyCommand: %s of %j', async (token, node) => {
   expect(await setUp(`ProxyCommand echo ${token} >RAN`).logIn(node)).toMatchObject({
     hasRun: false,

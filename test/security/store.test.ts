@@ -66,7 +66,7 @@ async function orchard() {
     planRestore(ctx, backup, { only: 'marathon', how: 'merge', identity: identityFile, ...more })
   const verify = async (backup: string) => {
     const flags = { level: 'decoded', open: false, drill: false, all: false, record: false } as const
-    const more = { drillOn: undefined, zookeeperHome: undefined, identity: identityFile }
+    const more = { drillNode: undefined, zookeeperHome: undefined, identity: identityFile }
     return (await verifyBackups(ctx, backup, { ...flags, ...more })).error?.message
   }
   return { store, ctx, restore, verify, folder }

@@ -47,8 +47,8 @@ export interface BackupCopyResult {
 
 type SourcedResult = BackupCopyResult & { readonly from: string }
 
-const withSource = (from: string, results: readonly BackupCopyResult[]): readonly SourcedResult[] =>
-  results.map(result => ({ from, ...result }))
+const withSource = (sourceStore: string, results: readonly BackupCopyResult[]): readonly SourcedResult[] =>
+  results.map(result => ({ from: sourceStore, ...result }))
 
 /** Copies a new backup from the context's store to the other stores. */
 export async function copyNewBackup(
@@ -82,7 +82,7 @@ export async function copyMissedBackupsToMainStore(
   sourceStores: readonly string[],
   { plan = false, newBackup }: { readonly plan?: boolean; readonly newBackup?: string },
 ): Promise<readonly SourcedResult[]> {
-  if (sourceStores.length === 0 || (await findLostBackup(ctx))?.isHidden === false) return []
+  if (sourceStores.length === 0 || (await findLostBackup(ctx))?.isHiddenByMount === false) return []
   const mainStore = await ctx.store()
   const { awaited } = await readWrittenBackupsStateFile(ctx)
   const { assessed } = await listBackupsInStore(ctx, mainStoreName)
@@ -95,9 +95,9 @@ export async function copyMissedBackupsToMainStore(
   let hasListedAllStores = sourceStores.length === listCopyStoreNames(ctx).length
   for (const from of sourceStores) {
     // Ignore the error here: the later copy to that store reports it.
-    const source = await listBackupsInStore(ctx, from).catch(() => undefined)
-    if (source)
-      results.push(...withSource(from, await copyMissingToStore(ctx, source, mainStoreName, { from, plan }, isWanted)))
+    const listing = await listBackupsInStore(ctx, from).catch(() => undefined)
+    if (listing)
+      results.push(...withSource(from, await copyMissingToStore(ctx, listing, mainStoreName, { from, plan }, isWanted)))
     else hasListedAllStores = false
   }
   if (awaited.length > 0 && hasListedAllStores && !plan && !hasFailed(results))
@@ -218,29 +218,29 @@ async function copyMissingToStore(
 async function copySequentially(
   ctx: ClusterContext,
   sourceStore: string,
-  to: string,
+  targetStore: string,
   manifests: readonly Manifest[],
 ): Promise<readonly BackupCopyResult[]> {
   const results: BackupCopyResult[] = []
   const progressLine = createProgressLine(process.stderr)
   for (const manifest of manifests) {
     const { backup } = manifest
-    progressLine.show(`Copying ${backup} to ${to} (${results.length + 1} of ${manifests.length})`)
+    progressLine.show(`Copying ${backup} to ${targetStore} (${results.length + 1} of ${manifests.length})`)
     try {
       const stores = {
         from: await getContextForStore(ctx, sourceStore).store(),
-        to: await getContextForStore(ctx, to).store(),
+        to: await getContextForStore(ctx, targetStore).store(),
       }
       await copyBackup({ ...stores, cluster: ctx.file.cluster, signers: await ctx.signing.trusted() }, manifest)
       await clearRemovalRecord(stores.to, ctx.file.cluster.name, backup)
-      results.push({ to, backup, status: 'copied' })
+      results.push({ to: targetStore, backup, status: 'copied' })
     } catch (error) {
-      const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
-      const verifyHint = isOfThisBackup
+      const isBackupError = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.kind)
+      const verifySuggestion = isBackupError
         ? suggestInStore(sourceStore, suggest`see what is wrong:  dcosctl backup verify ${backup}`)
         : undefined
-      results.push({ ...toFailedCopyResult(to, error, verifyHint), backup })
-      if (!isOfThisBackup) break
+      results.push({ ...toFailedCopyResult(targetStore, error, verifySuggestion), backup })
+      if (!isBackupError) break
       // Ignore a failure to record the damage: the failed copy is reported anyway.
       await getContextForStore(ctx, sourceStore)
         .store()
@@ -252,8 +252,8 @@ async function copySequentially(
   return results
 }
 
-export const toFailedCopyResult = (to: string, error: unknown, fallbackRemedy?: Suggestion): BackupCopyResult => ({
-  to,
+export const toFailedCopyResult = (toStore: string, error: unknown, fallbackRemedy?: Suggestion): BackupCopyResult => ({
+  to: toStore,
   status: 'failed',
   why: errorMessage(error),
   remedy: findErrorSuggestion(error) ?? fallbackRemedy,

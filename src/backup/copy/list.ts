@@ -50,16 +50,16 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
   const [mainListing, running, ...otherListings] = await Promise.all([
     listBackupsInStore(ctx, only).catch(error => Promise.reject(addTryOtherStoreSuggestions(ctx, only, error))),
     fetchMasterDcosVersions(ctx.file),
-    ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async name => ({
-      name,
-      listing: await listBackupsInStore(ctx, name).catch(errorMessage),
+    ...(only === undefined ? listCopyStoreNames(ctx) : []).map(async storeName => ({
+      name: storeName,
+      listing: await listBackupsInStore(ctx, storeName).catch(errorMessage),
     })),
   ])
   const now = new Date()
   const backups = { ...mainListing, assessed: mainListing.assessed.map(backup => assessBackup(backup, { running })) }
   const listMissingNames = (sourceListing: BackupListing, target: BackupListing) =>
     findMissingBackups(sourceListing, target, getRetentionRulesIfConfigured(ctx), now).map(({ backup }) => backup)
-  const copies = await Promise.all(
+  const copyStoreStates = await Promise.all(
     otherListings.map(async ({ name, listing }): Promise<CopyState> => {
       if (typeof listing === 'string') return { name, unknown: listing }
       const onlyThere = listMissingNames(listing, backups)
@@ -84,16 +84,16 @@ export async function buildBackupListReport(ctx: ClusterContext, only: string | 
     verified: assessed.flatMap(({ verified }) => verified ?? []),
     signatures: assessed.map(({ backup, signed }) => ({ backup, ...signed })),
     restorable: assessed.map(entry => ({ backup: entry.backup, ...backupAssessmentToJson(entry), lacks: entry.gaps })),
-    copies,
+    copies: copyStoreStates,
   }
   const undeleteHint = assessed.length === 0 ? await findVersionedBucketUndeleteHint(store) : undefined
   const hintLines = undeleteHint ? [undeleteHint.says, ...formatBulletPoints([undeleteHint.next])] : []
-  const text = [
+  const reportText = [
     await whileSuggestingStore(toStoreFlag(only), () => formatBackupTable(backups, now)),
     ...hintLines,
-    ...copies.flatMap(formatCopyState),
+    ...copyStoreStates.flatMap(formatCopyState),
   ].join('\n')
-  return { text, json, error: undefined }
+  return { text: reportText, json, error: undefined }
 }
 
 function formatCopyState(copyState: CopyState): readonly Suggestion[] {
@@ -101,12 +101,12 @@ function formatCopyState(copyState: CopyState): readonly Suggestion[] {
   if ('unknown' in copyState) return wrapIndented(`Store ${copyState.name} can't be read: ${copyState.unknown}`)
   const { name, backups, missing, onlyThere, removed } = copyState
   const missingInMain = onlyThere.filter(backup => !removed.includes(backup))
-  const formatGapLines = (storeName: string, missingBackups: readonly string[], from?: string) =>
+  const formatGapLines = (storeName: string, missingBackups: readonly string[], sourceStore?: string) =>
     missingBackups.length === 0
       ? []
       : [
           ...wrapIndented(`Store ${storeName} lacks a good copy of ${formatShortList(missingBackups)}`),
-          prefixSuggestion('  ', suggest`fill the gap:  dcosctl backup copy ${toFlags({ from })}`),
+          prefixSuggestion('  ', suggest`fill the gap:  dcosctl backup copy ${toFlags({ from: sourceStore })}`),
         ]
   return [
     `Backups in store ${name}: ${backups}`,

@@ -31,7 +31,7 @@ export interface LostBackup {
    * True if the backup was written while the store was unavailable (for example, not mounted), and the store is now
    * back.
    */
-  readonly isHidden: boolean
+  readonly isHiddenByMount: boolean
 }
 
 /**
@@ -48,16 +48,16 @@ export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string
   const newestBackup = storeRecord?.newest ?? (await findBackupWrittenByOlderDcosctl(ctx, store.where))
   if (newestBackup === undefined || (newestBackup === newBackup && !storeRecord?.lost)) return undefined
   const earlierLoss = storeRecord?.lost
-  const isEarlierBack = earlierLoss !== undefined && (await hasBackup(earlierLoss))
+  const isEarlierLossBack = earlierLoss !== undefined && (await hasBackup(earlierLoss))
   if ((await hasBackup(newestBackup)) || (await wasBackupRemoved(newestBackup))) {
-    const isStillLost = earlierLoss !== undefined && !isEarlierBack && !(await wasBackupRemoved(earlierLoss))
-    return isStillLost ? { backup: earlierLoss, isHidden: false } : undefined
+    const isStillLost = earlierLoss !== undefined && !isEarlierLossBack && !(await wasBackupRemoved(earlierLoss))
+    return isStillLost ? { backup: earlierLoss, isHiddenByMount: false } : undefined
   }
   const other = await findNewestCatalogEntry(await getBackupCatalog(ctx), newBackup)
   // A newer backup explains the gap, because prune deletes a backup only if there is a newer one. Released versions
   // also left no record of a removal.
   if (other && (!storeRecord || compareBackupsOldestFirst(other, dateBackupByName(newestBackup)) > 0)) return undefined
-  return { backup: newestBackup, isHidden: isEarlierBack }
+  return { backup: newestBackup, isHiddenByMount: isEarlierLossBack }
 }
 
 /**
@@ -68,8 +68,8 @@ export async function findLostBackup(ctx: BackupStoreContext, newBackup?: string
 export async function recordWrittenBackup(ctx: BackupStoreContext, backup: string): Promise<void> {
   if (ctx.stateFolder === undefined) return
   const { where } = await ctx.store()
-  const loss = await findLostBackup(ctx, backup)
-  const storeRecord = { newest: backup, ...(loss && !loss.isHidden && { lost: loss.backup }) }
+  const lostBackup = await findLostBackup(ctx, backup)
+  const storeRecord = { newest: backup, ...(lostBackup && !lostBackup.isHiddenByMount && { lost: lostBackup.backup }) }
   await updateWrittenBackupsStateFile(ctx, ({ stores }) => ({ stores: { ...stores, [where]: storeRecord } }))
 }
 
@@ -107,14 +107,14 @@ export interface StoreProblem {
  */
 export async function describeLostBackup(
   ctx: BackupStoreContext,
-  { backup, isHidden }: LostBackup,
+  { backup, isHiddenByMount }: LostBackup,
   isRefillingStore = false,
 ): Promise<StoreProblem> {
   const store = await ctx.store()
   const storeName = getStoreName(ctx)
   const storeText = listCopyStoreNames(ctx).length > 0 ? `store ${storeName} (${store.where})` : store.where
   const lossSentence = `Backup ${backup}, which this host wrote, is no longer in ${storeText}.`
-  if (isHidden)
+  if (isHiddenByMount)
     return {
       says: `${lossSentence} It was written while the store was away, and may be in the folder under the mount.`,
       next: [suggest`take a new backup:  dcosctl backup`],
@@ -150,9 +150,9 @@ export async function findLostBackupOfEachStore(
   ctx: BackupStoreContext,
   storeNames = listStoreNames(ctx),
 ): Promise<readonly FoundLoss[]> {
-  const lossPromises = storeNames.map(async store => {
-    const loss = await withStoreTimeLimit(findLostBackup(getContextForStore(ctx, store))).catch(() => undefined)
-    return loss ? [{ ...loss, store }] : []
+  const lossPromises = storeNames.map(async storeName => {
+    const loss = await withStoreTimeLimit(findLostBackup(getContextForStore(ctx, storeName))).catch(() => undefined)
+    return loss ? [{ ...loss, store: storeName }] : []
   })
   return (await Promise.all(lossPromises)).flat()
 }

@@ -46,10 +46,10 @@ export function findMissingRestoreRecords(
   sourceListing: BackupListing,
   target: BackupListing,
 ): readonly { readonly backup: string; readonly restoredAt: Date }[] {
-  const restoredAt = new Map(target.assessed.map(({ backup, restoredAt }) => [backup, restoredAt?.getTime() ?? 0]))
+  const restoreMsByName = new Map(target.assessed.map(({ backup, restoredAt }) => [backup, restoredAt?.getTime() ?? 0]))
   const aDayMs = 86_400_000
   return sourceListing.assessed.flatMap(({ backup, restoredAt: sourceRestoredAt }) =>
-    sourceRestoredAt && sourceRestoredAt.getTime() > (restoredAt.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
+    sourceRestoredAt && sourceRestoredAt.getTime() > (restoreMsByName.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
       ? { backup, restoredAt: sourceRestoredAt }
       : [],
   )

@@ -41,8 +41,8 @@ const fileName = 'written-backups.json'
  */
 export async function readWrittenBackupsStateFile(ctx: BackupStoreContext): Promise<WrittenBackups> {
   const clusterId = ctx.file.cluster.id
-  const state = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
-  if (state?.clusterId === clusterId) return state
+  const writtenBackups = writtenBackupsSchema.safeParse(await readStateFile(ctx, fileName)).data
+  if (writtenBackups?.clusterId === clusterId) return writtenBackups
   return { format: 'dcosctl-written-backups', version: 1, clusterId, stores: {}, awaited: [] }
 }
 

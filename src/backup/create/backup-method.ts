@@ -73,27 +73,27 @@ export async function planBackupByMethod(
     timeoutSeconds,
     () => probeQuorumAndReadOnlyMode(ctx),
     // A person can try again, so only an unattended backup waits for an outage to end.
-    status => status.quorum === 'serves' || isTlsRefused(status.quorum) || (status.isReadOnly && !flags.unattended),
+    probe => probe.quorum === 'serves' || isTlsRefused(probe.quorum) || (probe.isReadOnly && !flags.unattended),
     (_, secondsLeft) => onWaiting('a ZooKeeper quorum', secondsLeft),
   )
   if (flags.way === 'stopped') {
     if (quorum !== 'serves') throw quorumRequiredError('stopped', quorum)
-    const accepted = ctx.file.masters.length === 1 ? [acceptOutage(flags, operatorName)] : []
+    const acceptedRisks = ctx.file.masters.length === 1 ? [acceptOutage(flags, operatorName)] : []
     const facts = await discoverWhenHealthy(ctx, timing.cluster.within, onWaiting)
     const comparison = await compareMemberZnodeCounts(ctx, listMasterNames(ctx))
-    if (!hasDivergedMembers(comparison)) return buildStopAndCopyBackupPlan(facts, { ...options, timing, accepted })
+    if (!hasDivergedMembers(comparison)) return buildStopAndCopyBackupPlan(facts, { ...options, timing, acceptedRisks })
     // The ZooKeeper members have different data, so stop none of them: while a member of the majority is down, a member
     // with different data could become the leader.
     const plan = buildOnlineBackupPlan(facts, { ...options, method: 'files', comparison }, timing.cluster)
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
   const strategy = getBackupStrategyForClusterKind(ctx)
-  const method = flags.way === 'api' ? 'api' : strategy.defaultWay
+  const method = flags.way === 'api' ? 'api' : strategy.defaultMethod
   if (quorum === 'serves') {
     const lockFallback = await chooseBackupLockFallback(ctx, method, flags.probeLock)
     return strategy.planOnline(ctx, { ...options, method, lockFallback }, { timeoutSeconds, onWaiting })
   }
-  if (strategy.defaultWay === 'api' && quorum === 'none')
+  if (strategy.defaultMethod === 'api' && quorum === 'none')
     throw refusedError(
       "No server of ZooKeeper has a quorum, so its znodes can't be read.",
       suggest`see why:  dcosctl status`,
@@ -128,13 +128,13 @@ async function planAtRest(
   }
   const diskLockProblem = findWhyDisksCannotBeLocked(ctx)
   const reason = `${tlsProblem ?? 'no ZooKeeper server that answers has a quorum'}, and ${diskLockProblem}`
-  const lockFallback = diskLockProblem === undefined ? undefined : ({ lockOn: 'nothing', reason } as const)
-  const accepted = lockFallback
+  const lockFallback = diskLockProblem === undefined ? undefined : ({ lockTarget: 'nothing', reason } as const)
+  const acceptedRisks = lockFallback
     ? []
     : await acceptMissingLock(ctx, flags, operatorName, tlsProblem === undefined ? quorumStatus : 'none')
   return buildNoQuorumBackupPlan(
     { cluster: ctx.file.cluster, members, kind: ctx.file.kind, tlsProblem },
-    { ...options, accepted, lockFallback },
+    { ...options, accepted: acceptedRisks, lockFallback },
     getGateTimeouts(ctx.file).cluster,
   )
 }
@@ -182,15 +182,15 @@ async function acceptMissingLock(
   operatorName: string,
   quorumStatus: NoQuorum,
 ): Promise<readonly AcceptedRisk[]> {
-  const { masters, asked } = await readDiskLocks(ctx)
-  if (asked.length >= getQuorumSize(masters)) {
+  const { masters, reached } = await readDiskLocks(ctx)
+  if (reached.length >= getQuorumSize(masters)) {
     if (quorumStatus !== 'none') throw quorumUnknownError(quorumStatus)
     return []
   }
   const risk = 'no-majority-lock'
   if (accept?.includes(risk) && reason) return [{ what: risk, by: operatorName, reason }]
   throw refusedError(
-    `No ZooKeeper server that answers has a quorum, and ${asked.length} of ${masters} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
+    `No ZooKeeper server that answers has a quorum, and ${reached.length} of ${masters} ${getMasterOrMemberNoun(ctx)}s can be reached. That is too few for a lock, so others could change the cluster during the backup.`,
     `make sure that you can reach another ${getMasterOrMemberNoun(ctx)} by SSH`,
     suggest`or take the backup without a lock:  dcosctl backup --accept ${risk} --reason '…'`,
   )
@@ -211,13 +211,13 @@ async function chooseBackupLockFallback(
   if (!isZookeeperRefusal(lockError)) return undefined
   if (backupMethod === 'api' && lockError instanceof ZookeeperRefusedError)
     throw refusedError(`ZooKeeper can't be read through its port: ${lockError.message}.`, lockError.remedy)
-  const noDisks = findWhyDisksCannotBeLocked(ctx)
-  if (noDisks !== undefined) return { lockOn: 'nothing', reason: `${lockError.message}, and ${noDisks}` }
-  const { masters, asked } = await readDiskLocks(ctx)
-  if (asked.length >= getQuorumSize(masters)) return { lockOn: 'disks', reason: lockError.message }
+  const diskProblem = findWhyDisksCannotBeLocked(ctx)
+  if (diskProblem !== undefined) return { lockTarget: 'nothing', reason: `${lockError.message}, and ${diskProblem}` }
+  const { masters, reached } = await readDiskLocks(ctx)
+  if (reached.length >= getQuorumSize(masters)) return { lockTarget: 'disks', reason: lockError.message }
   const memberNoun = getMasterOrMemberNoun(ctx)
   throw refusedError(
-    `The lock in ZooKeeper is refused (${lockError.message}), and ${asked.length} of ${masters} ${memberNoun}s are too few for the lock on their disks.`,
+    `The lock in ZooKeeper is refused (${lockError.message}), and ${reached.length} of ${masters} ${memberNoun}s are too few for the lock on their disks.`,
     `make sure that you can reach another ${memberNoun} by SSH`,
     ...omitFalse(findErrorSuggestion(lockError) ?? false),
   )

@@ -36,7 +36,7 @@ import type { GateTiming } from '../../plan/types.ts'
 
 interface BackupStrategy {
   /** The method of a backup without `--way`. */
-  readonly defaultWay: OnlineBackupOptions['method']
+  readonly defaultMethod: OnlineBackupOptions['method']
   /** Plans a backup that stops nothing. `leaderWait` limits and shows the wait for leaders other than ZooKeeper's. */
   planOnline(
     ctx: ClusterContext,
@@ -50,7 +50,7 @@ interface BackupStrategy {
 const getGateTiming = (ctx: ClusterContext): GateTiming => getGateTimeouts(ctx.file).cluster
 
 const dcosBackups: BackupStrategy = {
-  defaultWay: 'files',
+  defaultMethod: 'files',
   async planOnline(ctx, planOptions, { timeoutSeconds, onWaiting }) {
     // If the leader just went down, the next one has to recover first.
     const attemptPlan = () => catchTransientOutage(planFromAvailableMasters(ctx, planOptions))
@@ -62,17 +62,17 @@ const dcosBackups: BackupStrategy = {
     )
     // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
     const lastOutcome = 'value' in pollOutcome ? pollOutcome : await attemptPlan()
-    return 'value' in lastOutcome ? lastOutcome.value : planWithoutLeaders(ctx, planOptions, lastOutcome.outage)
+    return 'value' in lastOutcome ? lastOutcome.value : planWithoutLeaders(ctx, planOptions, lastOutcome.outageError)
   },
   listLiveObjects: async ctx => planBackupObjects(await discoverCluster(ctx), 'files'),
 }
 
 const ensembleBackups: BackupStrategy = {
-  defaultWay: 'files',
+  defaultMethod: 'files',
   async planOnline(ctx, planOptions) {
-    const facts = await discoverEnsembleFacts(ctx, planOptions.method)
-    const comparison = await compareAvailable(ctx, facts.unavailable)
-    return buildEnsembleBackupPlan(facts, { ...planOptions, comparison }, getGateTiming(ctx))
+    const backupSources = await discoverEnsembleFacts(ctx, planOptions.method)
+    const comparison = await compareAvailable(ctx, backupSources.unavailable)
+    return buildEnsembleBackupPlan(backupSources, { ...planOptions, comparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverEnsembleFacts(ctx, 'files')
@@ -84,11 +84,11 @@ const ensembleBackups: BackupStrategy = {
 }
 
 const connectionStringBackups: BackupStrategy = {
-  defaultWay: 'api',
+  defaultMethod: 'api',
   async planOnline(ctx, planOptions) {
-    const facts = await discoverConnectedServers(ctx)
-    const comparison = await compareAvailable(ctx, facts.unavailable)
-    return buildConnectionStringBackupPlan(facts, { ...planOptions, comparison }, getGateTiming(ctx))
+    const backupSources = await discoverConnectedServers(ctx)
+    const comparison = await compareAvailable(ctx, backupSources.unavailable)
+    return buildConnectionStringBackupPlan(backupSources, { ...planOptions, comparison }, getGateTiming(ctx))
   },
   async listLiveObjects(ctx) {
     const { from, orElse } = await discoverConnectedServers(ctx)
@@ -98,9 +98,9 @@ const connectionStringBackups: BackupStrategy = {
 
 /** @throws DcosctlError REFUSED if the chroot is missing; the errors of `discoverEnsembleFacts` */
 async function discoverConnectedServers(ctx: ClusterContext): Promise<EnsembleBackupSources> {
-  const facts = await discoverEnsembleFacts(ctx, 'api')
+  const backupSources = await discoverEnsembleFacts(ctx, 'api')
   const chroot = getChroot(ctx.file)
-  if (chroot === '' || (await listTopLevelZnodes(ctx))) return facts
+  if (chroot === '' || (await listTopLevelZnodes(ctx))) return backupSources
   throw refusedError(`${chroot}, the chroot of the connection string, does not exist.`, missingChrootSuggestion)
 }
 

@@ -42,12 +42,12 @@ export async function ensureSigningKey(
   if (!wasKeyMissing || isQuiet) return
   const { publicKey, comment } = ownKey.key
   const signerEntry = `'${signerLine(comment, publicKey)}'`
-  const trustAdvice =
+  const trustInstruction =
     file.signers.length > 0
       ? `add this entry to \`signers\` in the cluster file:\n  ${signerEntry}`
       : `add this line to the cluster file:\n  signers: [${signerEntry}]`
   notify(`This account now has a key that signs its backups. Keep its fingerprint
 elsewhere. If this host is lost, it proves which backups are yours:
   ${sshKeyFingerprint(publicKey)}
-For others to trust them, ${trustAdvice}`)
+For others to trust them, ${trustInstruction}`)
 }

@@ -139,18 +139,18 @@ export async function copyBackupObject(
   const copyStartMs = performance.now()
   for (;;) {
     signal.throwIfAborted()
-    const from = sources[at] ?? object.from
+    const currentNode = sources[at] ?? object.from
     let isSourceOpen = false
     try {
-      const orElse = sources.filter(sourceNode => sourceNode !== from)
-      const source = await openObjectSource(ctx, { ...object, from, orElse }, signal, run)
+      const fallbackNodes = sources.filter(sourceNode => sourceNode !== currentNode)
+      const source = await openObjectSource(ctx, { ...object, from: currentNode, orElse: fallbackNodes }, signal, run)
       isSourceOpen = true
       outageStartMs = undefined
-      return await writer.object(getObjectName(object, source.from ?? from), source.plain, source.content)
+      return await writer.object(getObjectName(object, source.sourceNode ?? currentNode), source.plain, source.content)
     } catch (error) {
       if (signal.aborted || error instanceof StoreError) throw error
       if (error instanceof ScriptFailedError && error.exit === timeoutExitCode) {
-        hungNodes.add(from)
+        hungNodes.add(currentNode)
         if (hungNodes.size === sources.length || performance.now() - copyStartMs > retryHungWithinMs)
           return omitOrThrow(object, error, mayLack)
       }
@@ -159,8 +159,8 @@ export async function copyBackupObject(
       else outageStartMs ??= performance.now()
       // True if the sources are unavailable and each has been tried since the last wait.
       const hasTriedAllSources = outageStartMs !== undefined && at === 0
-      const isLate = hasTriedAllSources && performance.now() - (outageStartMs ?? 0) >= retryTiming.within * 1000
-      if (isLate || failureCount >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)
+      const hasTimedOut = hasTriedAllSources && performance.now() - (outageStartMs ?? 0) >= retryTiming.within * 1000
+      if (hasTimedOut || failureCount >= maxAttempts + sources.length - 1) return omitOrThrow(object, error, mayLack)
       log(`${object.name} is copied again${sources.length > 1 ? `, from ${sources[at]}` : ''}: ${errorMessage(error)}`)
       if (hasTriedAllSources) await pause(retryTiming.every * 1000, undefined, { signal })
     }

@@ -103,14 +103,14 @@ async function* znodeDifferences([oldSide, newSide]: Sides, path: string | undef
 }
 
 const createSummary = (sides: Sides, { path, stat }: DiffFlags, maxExamples: number): ZnodeDiffSummary =>
-  new ZnodeDiffSummary({ path, stat, maxExamples, isBelowChroot: sides.some(({ chroot }) => chroot) })
+  new ZnodeDiffSummary({ rootPath: path, stat, maxExamples, isBelowChroot: sides.some(({ chroot }) => chroot) })
 
 const resourceChanges = ([oldSide, newSide]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
   path === undefined ? diffResources(oldSide.resources, newSide.resources) : []
 
 async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, output: Writable): Promise<boolean> {
   const { all, stat, path } = flags
-  const [before, after] = sides
+  const [oldSide, after] = sides
   const znodeSummary = createSummary(sides, flags, all ? Number.POSITIVE_INFINITY : maxShownNames)
   const deleted = new Set<string>()
   for await (const difference of znodeDifferences(sides, path)) {
@@ -119,14 +119,14 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
   }
   const changes = resourceChanges(sides, flags)
   const reportText = formatDiffReport({
-    before,
+    oldSide,
     after,
-    changes,
-    stat,
-    hasResources: path === undefined,
-    groups: znodeSummary.groups,
-    separate: znodeSummary.separate,
-    maxResources: all ? Number.POSITIVE_INFINITY : maxShownResources,
+    resourceChanges: changes,
+    withStat: stat,
+    comparesResources: path === undefined,
+    subtreeChanges: znodeSummary.groups,
+    routineChanges: znodeSummary.separate,
+    maxShownPerKind: all ? Number.POSITIVE_INFINITY : maxShownResources,
   })
   await writeLines([reportText], output)
   const pathWithoutChroot = path && znodeSummary.groups.length === 0 && findPathWithoutChroot(path, after.chroot ?? '')
@@ -134,9 +134,9 @@ async function writeText(ctx: ClusterContext, sides: Sides, flags: DiffFlags, ou
     const chrootHint = suggest`Paths are below the chroot, so you may have to leave out ${after.chroot ?? ''}:  --path ${pathWithoutChroot}`
     writeStderr(`\n${wrapReportLine(chrootHint).join('\n')}\n`)
   }
-  const isWithCluster = after.name === live && before.name !== live
+  const isAgainstLive = after.name === live && oldSide.name !== live
   const restoreHint =
-    isWithCluster && !flags.exitCode && (await suggestStepsAfterDiff(ctx, before.name, { deleted, changes }, flags))
+    isAgainstLive && !flags.exitCode && (await suggestStepsAfterDiff(ctx, oldSide.name, { deleted, changes }, flags))
   if (restoreHint) writeStderr(`\n${suggestInStore(flags.store, restoreHint)}\n`)
   return changes.length + znodeSummary.groups.length > 0
 }

@@ -34,7 +34,7 @@ export interface DiffSourceObject {
    * The number of nodes that have the object; set only for a live cluster. `open` skips a ZooKeeper member whose files
    * were unusable.
    */
-  readonly sources?: number
+  readonly sourceNodeCount?: number
   /** Describes the object. For a live cluster, call this only after reading all the data. */
   content(): ObjectContent
   open(): Promise<AsyncIterable<Uint8Array>>
@@ -50,7 +50,7 @@ export interface DiffSource {
   readonly chroot?: string
   readonly objects: readonly DiffSourceObject[]
   /** Versions by product name, such as `DC/OS` or `Mesos`. */
-  readonly versions: Readonly<Record<string, string | undefined>>
+  readonly versionByProduct: Readonly<Record<string, string | undefined>>
 }
 
 interface OpenedState {
@@ -62,7 +62,7 @@ interface OpenedState {
   readonly isInexact?: true
 }
 
-export interface LoadedDiffSide extends Omit<DiffSource, 'objects' | 'versions'> {
+export interface LoadedDiffSide extends Omit<DiffSource, 'objects' | 'versionByProduct'> {
   readonly zookeeper: OpenedState | undefined
   readonly resources: readonly NamedResourcesOfOneKind[]
 }
@@ -76,20 +76,20 @@ export async function loadDiffSide(
   scratchFolder: string,
   showProgress: (progressText: string) => void,
 ): Promise<LoadedDiffSide> {
-  let zookeeper: LoadedDiffSide['zookeeper']
+  let zkState: LoadedDiffSide['zookeeper']
   const resources: NamedResourcesOfOneKind[] = []
-  for (const object of source.objects) {
-    showProgress(`${source.name}: ${object.name}`)
+  for (const sourceObject of source.objects) {
+    showProgress(`${source.name}: ${sourceObject.name}`)
     try {
-      if (isZookeeperObjectKind(object.kind)) zookeeper ??= await openStateOfAnySource(object, scratchFolder)
-      else resources.push(...((await readers.get(object.kind)?.(await object.open())) ?? []))
+      if (isZookeeperObjectKind(sourceObject.kind)) zkState ??= await openStateOfAnySource(sourceObject, scratchFolder)
+      else resources.push(...((await readers.get(sourceObject.kind)?.(await sourceObject.open())) ?? []))
     } catch (error) {
-      throw damagedObjectError(source, object, error)
+      throw damagedObjectError(source, sourceObject, error)
     }
   }
-  const { name, label, signature, chroot = '', versions } = source
-  const versionResources = versionsToDiffableResources({ ...versions, ZooKeeper: zookeeper?.serverVersion })
-  return { name, label, signature, chroot, zookeeper, resources: [...versionResources, ...resources] }
+  const { name, label, signature, chroot = '', versionByProduct } = source
+  const versionResources = versionsToDiffableResources({ ...versionByProduct, ZooKeeper: zkState?.serverVersion })
+  return { name, label, signature, chroot, zookeeper: zkState, resources: [...versionResources, ...resources] }
 }
 
 /** The function that extracts resources from each kind of object. */
@@ -106,14 +106,14 @@ const readers: ReadonlyMap<string, (stream: AsyncIterable<Uint8Array>) => Promis
 export const comparedObjectKinds: readonly string[] = ['zookeeper-files', 'zookeeper-znodes', ...readers.keys()]
 
 /** Passes on errors from the store, a disk or a node unchanged. Any other error means that the object is damaged. */
-function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, error: unknown): unknown {
+function damagedObjectError({ name }: DiffSource, sourceObject: DiffSourceObject, error: unknown): unknown {
   const isKnownError = error instanceof StoreError || error instanceof DcosctlError || error instanceof NodeError
   if (isKnownError || (error instanceof Error && 'syscall' in error)) return error
   return new DcosctlError('CHECK_FAILED', {
-    what: `${object.name} of ${name} can't be read: ${errorMessage(error)}.`,
+    what: `${sourceObject.name} of ${name} can't be read: ${errorMessage(error)}.`,
     state: 'Nothing was changed.',
     next:
-      object.sources === undefined
+      sourceObject.sourceNodeCount === undefined
         ? [suggest`find out more:  dcosctl backup verify --open`, suggest`take another one:  dcosctl backup list`]
         : [suggest`find out more:  dcosctl check`],
     cause: error,
@@ -121,7 +121,7 @@ function damagedObjectError({ name }: DiffSource, object: DiffSourceObject, erro
 }
 
 async function openStateOfAnySource(sourceObject: DiffSourceObject, scratchFolder: string): Promise<OpenedState> {
-  for (let sourcesLeft = sourceObject.sources ?? 1; ; sourcesLeft--) {
+  for (let sourcesLeft = sourceObject.sourceNodeCount ?? 1; ; sourcesLeft--) {
     try {
       if (sourceObject.kind === 'zookeeper-znodes') return await openStateOfApiCopy(sourceObject)
       return await openState(sourceObject, await mkdtemp(join(scratchFolder, 'zookeeper-')))

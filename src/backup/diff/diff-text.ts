@@ -12,28 +12,28 @@ import { type FieldChange, findResourceKindsOnOneSideOnly, type ResourceChange }
 import { countSubtreeChanges, type SubtreeChanges } from './znode-summary.ts'
 
 export interface DiffReport {
-  readonly before: LoadedDiffSide
+  readonly oldSide: LoadedDiffSide
   readonly after: LoadedDiffSide
-  readonly changes: readonly ResourceChange[]
+  readonly resourceChanges: readonly ResourceChange[]
   /** False if only a ZooKeeper path is compared. */
-  readonly hasResources: boolean
-  readonly groups: readonly SubtreeChanges[]
-  readonly separate: readonly SubtreeChanges[]
-  readonly stat: boolean
-  readonly maxResources: number
+  readonly comparesResources: boolean
+  readonly subtreeChanges: readonly SubtreeChanges[]
+  readonly routineChanges: readonly SubtreeChanges[]
+  readonly withStat: boolean
+  readonly maxShownPerKind: number
 }
 
 export function formatDiffReport(report: DiffReport): string {
-  const { before, after, hasResources } = report
-  const oneSidedKinds = hasResources ? findResourceKindsOnOneSideOnly(before.resources, after.resources) : []
+  const { oldSide, after, comparesResources } = report
+  const oneSidedKinds = comparesResources ? findResourceKindsOnOneSideOnly(oldSide.resources, after.resources) : []
   return [
-    ...describeSide('From', before),
+    ...describeSide('From', oldSide),
     ...describeSide('to  ', after),
     '',
-    ...(hasResources ? changedResources(report) : []),
+    ...(comparesResources ? changedResources(report) : []),
     ...(oneSidedKinds.length > 0 ? [`Not compared, because only one side has them: ${oneSidedKinds.join(', ')}.`] : []),
     ...zookeeperLines(report),
-    ...[before, after].flatMap(({ name, zookeeper }) =>
+    ...[oldSide, after].flatMap(({ name, zookeeper }) =>
       zookeeper?.isInexact ? wrapText(`ZooKeeper of ${name} ${inexactApiCopyText}.`, defaultWrapColumns) : [],
     ),
   ].join('\n')
@@ -46,12 +46,12 @@ const describeSide = (directionWord: string, { label: sideLabel, signature }: Lo
 
 const signs = { added: '+', removed: '-', changed: '~' } as const
 
-const changedResources = ({ changes, maxResources, before }: DiffReport): readonly string[] =>
-  changes.length === 0
-    ? before.resources.length > 0
-      ? [`No difference in ${before.resources.map(({ kind }) => kind).join(', ')}.`]
+const changedResources = ({ resourceChanges, maxShownPerKind, oldSide }: DiffReport): readonly string[] =>
+  resourceChanges.length === 0
+    ? oldSide.resources.length > 0
+      ? [`No difference in ${oldSide.resources.map(({ kind }) => kind).join(', ')}.`]
       : []
-    : formatResourceChanges(changes, maxResources)
+    : formatResourceChanges(resourceChanges, maxShownPerKind)
 
 /** Formats the changes, grouped by kind, and shows a limited number of each kind. */
 export function formatResourceChanges(changes: readonly ResourceChange[], maxShownPerKind: number): readonly string[] {
@@ -83,36 +83,36 @@ function formatFieldChange({ field, before, after }: FieldChange): string {
   return [field, transitionText].filter(part => part !== '').join(' ')
 }
 
-function zookeeperLines({ before, after, groups, separate, stat }: DiffReport): readonly string[] {
-  const oldState = before.zookeeper
+function zookeeperLines({ oldSide, after, subtreeChanges, routineChanges, withStat }: DiffReport): readonly string[] {
+  const oldState = oldSide.zookeeper
   const newState = after.zookeeper
   if (!oldState || !newState) return ['', 'ZooKeeper was not compared: one side has none of its files.']
   const headline = `ZooKeeper: ${formatHex(oldState.zxid)} to ${formatHex(newState.zxid)}, from ${oldState.znodes} to ${newState.znodes} znodes`
-  const routineChangeLines = separate.map(
-    group => `Also ${formatSubtreeCounts(group)} in ${group.subtree}, where changes are normal.`,
+  const routineChangeLines = routineChanges.map(
+    changes => `Also ${formatSubtreeCounts(changes)} in ${changes.subtree}, where changes are normal.`,
   )
-  if (groups.length === 0) return ['', `${headline}: no difference.`, ...routineChangeLines]
-  const columnTitles = ['created', 'deleted', 'data', 'ACL', ...(stat ? ['stat'] : []), 'subtree']
-  const subtreeRows = groups.map(group => [
-    ...[group.created, group.deleted, group.data, group.acl, ...(stat ? [group.stat] : [])].map(String),
-    toPrintableLine(group.subtree),
+  if (subtreeChanges.length === 0) return ['', `${headline}: no difference.`, ...routineChangeLines]
+  const columnTitles = ['created', 'deleted', 'data', 'ACL', ...(withStat ? ['stat'] : []), 'subtree']
+  const subtreeRows = subtreeChanges.map(changes => [
+    ...[changes.created, changes.deleted, changes.data, changes.acl, ...(withStat ? [changes.stat] : [])].map(String),
+    toPrintableLine(changes.subtree),
   ])
   return [
     '',
     headline,
     ...alignColumns([columnTitles, ...subtreeRows], columnTitles.length - 1),
     '',
-    ...groups.flatMap(formatSubtreeChanges),
+    ...subtreeChanges.flatMap(formatSubtreeChanges),
     ...routineChangeLines,
   ]
 }
 
-export function formatSubtreeChanges(group: SubtreeChanges): readonly string[] {
-  const hiddenCount = countSubtreeChanges(group) - group.first.length
+export function formatSubtreeChanges(changes: SubtreeChanges): readonly string[] {
+  const hiddenCount = countSubtreeChanges(changes) - changes.first.length
   return [
-    ...group.first.map(znodeLine),
+    ...changes.first.map(znodeLine),
     ...(hiddenCount > 0
-      ? [`  … and ${hiddenCount} more:  --path ${shellQuoteIfNeeded(toPrintableLine(group.subtree))}, or --all`]
+      ? [`  … and ${hiddenCount} more:  --path ${shellQuoteIfNeeded(toPrintableLine(changes.subtree))}, or --all`]
       : []),
   ]
 }

@@ -33,7 +33,7 @@ export async function describeLastBackupsBeforeChange(
   ageKeyPath: string | undefined,
 ): Promise<string> {
   const changes = new Map<string, string>()
-  const startedAt = performance.now()
+  const startMs = performance.now()
   const withBackup = async (name: string, onLoaded: (loadedSide: LoadedDiffSide) => Promise<void>): Promise<void> => {
     const diffSource = await openBackupDiffSource(ctx, await ctx.store(), name, ageKeyPath)
     const objects = diffSource.objects.filter(({ kind }) =>
@@ -49,14 +49,14 @@ export async function describeLastBackupsBeforeChange(
         for (const [changedPath, changeText] of await differences(earlierSide, laterSide, target))
           if (!changes.has(changedPath)) changes.set(changedPath, `${changedPath}: ${olderBackup} (${changeText})`)
       })
-      if (changes.size >= ('path' in target ? 1 : maxShown) || performance.now() - startedAt > searchTimeoutMs) return
+      if (changes.size >= ('path' in target ? 1 : maxShown) || performance.now() - startMs > searchTimeoutMs) return
     }
   })
   await withWaitIndicator('the backups before', backup, searchPromise).catch(() => undefined)
-  const lines = formatBulletPoints([...changes.values()].slice(0, maxShown))
+  const bulletLines = formatBulletPoints([...changes.values()].slice(0, maxShown))
   return changes.size === 0
     ? ''
-    : ['This backup may hold the damage already. The last ones before a change:', ...lines].join('\n')
+    : ['This backup may hold the damage already. The last ones before a change:', ...bulletLines].join('\n')
 }
 
 /** Yields the older backups that have a trusted signature, newest first. */
@@ -84,10 +84,10 @@ async function differences(
         change === 'removed' ? 'deleted since' : `changed since: ${formatShortList(fields.map(({ field }) => field))}`,
       ])
   if (!earlierSide.zookeeper || !laterSide.zookeeper) return []
-  const count = { deleted: 0, changed: 0 }
-  const diff = diffDataTrees(earlierSide.zookeeper.state, laterSide.zookeeper.state, subtreeMatcher(target.path))
-  for await (const { change, ephemeral } of diff)
-    if (!ephemeral && change !== 'created' && change !== 'stat') count[change === 'deleted' ? 'deleted' : 'changed']++
-  const changeText = `${formatCount(count.deleted, 'znode')} deleted since, ${count.changed} changed`
-  return count.deleted + count.changed === 0 ? [] : [[target.path, changeText]]
+  const counts = { deleted: 0, changed: 0 }
+  const znodeDiffs = diffDataTrees(earlierSide.zookeeper.state, laterSide.zookeeper.state, subtreeMatcher(target.path))
+  for await (const { change, ephemeral } of znodeDiffs)
+    if (!ephemeral && change !== 'created' && change !== 'stat') counts[change === 'deleted' ? 'deleted' : 'changed']++
+  const changeText = `${formatCount(counts.deleted, 'znode')} deleted since, ${counts.changed} changed`
+  return counts.deleted + counts.changed === 0 ? [] : [[target.path, changeText]]
 }

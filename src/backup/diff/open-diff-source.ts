@@ -29,18 +29,18 @@ export async function openBackupDiffSource(
 ): Promise<DiffSource> {
   const { cluster } = ctx.file
   const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, backupName))
-  const name = manifest.backup
+  const resolvedName = manifest.backup
   if (manifest.encryption !== 'none' && ageKeyPath === undefined) {
-    throw missingAgeKeyError(name)
+    throw missingAgeKeyError(resolvedName)
   }
   const signatureStatus = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   const decrypt = ageKeyPath === undefined ? undefined : await loadAgeDecrypter(ageKeyPath)
   return {
-    name,
-    label: `${name}, taken ${manifest.finished}`,
+    name: resolvedName,
+    label: `${resolvedName}, taken ${manifest.finished}`,
     signature: formatSignatureStatus(signatureStatus),
     chroot: getBackupChroot(manifest),
-    versions: versionsIn(manifest),
+    versionByProduct: versionsIn(manifest),
     objects: manifest.objects
       .map(
         (object): DiffSourceObject => ({
@@ -48,14 +48,14 @@ export async function openBackupDiffSource(
           kind: object.content.kind,
           plainBytes: object.plainBytes,
           content: () => object.content,
-          open: async () => readBackupObject({ store, cluster: cluster.name, backup: name }, object, decrypt),
+          open: async () => readBackupObject({ store, cluster: cluster.name, backup: resolvedName }, object, decrypt),
         }),
       )
       .filter(({ kind }) => comparedObjectKinds.includes(kind)),
   }
 }
 
-function versionsIn({ objects }: Manifest): DiffSource['versions'] {
+function versionsIn({ objects }: Manifest): DiffSource['versionByProduct'] {
   const getVersion = (objectKind: 'mesos-state' | 'marathon-info') =>
     objects.find(object => hasObjectKind(object, objectKind))?.content.version
   return { Mesos: getVersion('mesos-state'), Marathon: getVersion('marathon-info') }
@@ -76,7 +76,7 @@ export async function openLiveDiffSource(ctx: ClusterContext, signal: AbortSigna
     name: 'live',
     label: `the cluster now, ${new Date().toISOString()}`,
     chroot: getChroot(ctx.file),
-    versions: {
+    versionByProduct: {
       Mesos: mesosNode && (await fetchMesosVersion(createNodeServiceHttpClient(ctx, mesosNode, 'mesos'))),
       Marathon: marathon && (await fetchMarathonInfo(createNodeServiceHttpClient(ctx, marathon, 'marathon'))).version,
     },
@@ -91,7 +91,7 @@ function liveObject(ctx: ClusterContext, plannedObject: PlannedBackupObject, sig
   let openedSource: Awaited<ReturnType<typeof openObjectSource>> | undefined
   return {
     name: plannedObject.name,
-    sources: 1 + (plannedObject.orElse?.length ?? 0),
+    sourceNodeCount: 1 + (plannedObject.orElse?.length ?? 0),
     kind: plannedObject.what,
     plainBytes: undefined,
     content() {

@@ -38,23 +38,23 @@ export interface ResourceChange {
 
 /** Returns the added, removed and changed resources. Ignores kinds that only one side has. */
 export function diffResources(
-  oldGroups: readonly NamedResourcesOfOneKind[],
-  newGroups: readonly NamedResourcesOfOneKind[],
+  oldResources: readonly NamedResourcesOfOneKind[],
+  newResources: readonly NamedResourcesOfOneKind[],
 ): readonly ResourceChange[] {
-  return oldGroups.flatMap(oldGroup => {
-    const newGroup = newGroups.find(({ kind }) => kind === oldGroup.kind)
+  return oldResources.flatMap(oldGroup => {
+    const newGroup = newResources.find(({ kind }) => kind === oldGroup.kind)
     return newGroup ? diffKind(oldGroup, newGroup) : []
   })
 }
 
 /** Returns the kinds of resources that only one side has. */
 export function findResourceKindsOnOneSideOnly(
-  oldGroups: readonly NamedResourcesOfOneKind[],
-  newGroups: readonly NamedResourcesOfOneKind[],
+  oldResources: readonly NamedResourcesOfOneKind[],
+  newResources: readonly NamedResourcesOfOneKind[],
 ): readonly string[] {
   const listKinds = (resourceGroups: readonly NamedResourcesOfOneKind[]) => resourceGroups.map(({ kind }) => kind)
-  const oldKinds = listKinds(oldGroups)
-  const newKinds = listKinds(newGroups)
+  const oldKinds = listKinds(oldResources)
+  const newKinds = listKinds(newResources)
   return [...oldKinds.filter(kind => !newKinds.includes(kind)), ...newKinds.filter(kind => !oldKinds.includes(kind))]
 }
 
@@ -66,25 +66,25 @@ function diffKind(
   return resourceNames.flatMap((name): readonly ResourceChange[] => {
     if (!oldResourceByName.has(name)) return [{ kind, name, change: 'added', fields: [] }]
     if (!newResourceByName.has(name)) return [{ kind, name, change: 'removed', fields: [] }]
-    const fields = diffFields(oldResourceByName.get(name), newResourceByName.get(name), '', isShown)
-    return fields.length > 0 ? [{ kind, name, change: 'changed', fields }] : []
+    const fieldChanges = diffFields(oldResourceByName.get(name), newResourceByName.get(name), '', isShown)
+    return fieldChanges.length > 0 ? [{ kind, name, change: 'changed', fields: fieldChanges }] : []
   })
 }
 
 function diffFields(
-  before: unknown,
-  after: unknown,
+  oldValue: unknown,
+  newValue: unknown,
   field: string,
   shown: NamedResourcesOfOneKind['isShown'],
 ): readonly FieldChange[] {
-  if (isDeepStrictEqual(before, after)) return []
-  if (isObject(before) && isObject(after)) {
-    const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort()
-    return names.flatMap(name => diffFields(before[name], after[name], field === '' ? name : `${field}.${name}`, shown))
+  if (isDeepStrictEqual(oldValue, newValue)) return []
+  if (isObject(oldValue) && isObject(newValue)) {
+    const keys = [...new Set([...Object.keys(oldValue), ...Object.keys(newValue)])].sort()
+    return keys.flatMap(key => diffFields(oldValue[key], newValue[key], field === '' ? key : `${field}.${key}`, shown))
   }
-  if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
-    return before.flatMap((oldElement, index) => diffFields(oldElement, after[index], `${field}[${index}]`, shown))
-  return [shown(field) ? { field, before: formatValue(before), after: formatValue(after) } : { field }]
+  if (Array.isArray(oldValue) && Array.isArray(newValue) && oldValue.length === newValue.length)
+    return oldValue.flatMap((oldElement, index) => diffFields(oldElement, newValue[index], `${field}[${index}]`, shown))
+  return [shown(field) ? { field, before: formatValue(oldValue), after: formatValue(newValue) } : { field }]
 }
 
 const formatValue = (value: unknown): string =>
@@ -92,10 +92,10 @@ const formatValue = (value: unknown): string =>
 
 /** @param isShown whether the value of a field may be printed */
 const toResources = (
-  kind: string,
+  kindLabel: string,
   resourceEntries: Iterable<readonly [name: string, value: unknown]>,
-  isShown: NamedResourcesOfOneKind['isShown'] = () => true,
-): NamedResourcesOfOneKind => ({ kind, items: new Map(resourceEntries), isShown })
+  mayShowValue: NamedResourcesOfOneKind['isShown'] = () => true,
+): NamedResourcesOfOneKind => ({ kind: kindLabel, items: new Map(resourceEntries), isShown: mayShowValue })
 
 /** The fields whose values may be printed. Other fields may contain secrets, so we show only that they changed. */
 const plainFields = new Set([
@@ -164,7 +164,7 @@ function machinesOf({ machine_ids, unavailability }: MesosRegistry['schedules'][
   return machine_ids.map(({ hostname, ip }) => [hostname || ip, maintenanceWindow] as const)
 }
 
-const agentName = (id: string, hostname: string): string => `${hostname} (${id})`
+const agentName = (agentId: string, hostname: string): string => `${hostname} (${agentId})`
 
 export function extractReplicatedLogAgents(
   logVerdicts: readonly ReplicatedLogCheckResult[],
@@ -185,14 +185,14 @@ const secretFlags = /credential|secret|password|acls|key|auth/i
 /** Extracts Mesos flags from a `/flags` response. Masks users and passwords in URLs. */
 export function parseMesosFlagResources(body: unknown): readonly NamedResourcesOfOneKind[] {
   const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(body)
-  const items = new Map(
+  const valueByFlag = new Map(
     Object.entries(flags)
       .filter(([flagName]) => !flagsOfOneMaster.has(flagName))
       .map(([name, value]) => [name, secretFlags.test(name) ? { value } : value.replace(/\/\/[^/@]*@/, '//***@')]),
   )
   // Show the values of plain flags only. Secret flags were wrapped in an object above, and fields of objects are
   // hidden.
-  return [{ kind: 'Mesos flags', items, isShown: fieldPath => fieldPath === '' }]
+  return [{ kind: 'Mesos flags', items: valueByFlag, isShown: fieldPath => fieldPath === '' }]
 }
 
 export function versionsToDiffableResources(

@@ -20,7 +20,7 @@ type SeparateGroup = (typeof separateNames)[number]
 
 export interface ZnodeSummaryOptions {
   /** Differences are grouped by the children of this path. */
-  readonly path: string | undefined
+  readonly rootPath: string | undefined
   /** How many differences to keep in each subtree. */
   readonly maxExamples: number
   /** True if a znode counts as changed when only its metadata (`stat`) differs. */
@@ -31,8 +31,8 @@ export interface ZnodeSummaryOptions {
 
 export class ZnodeDiffSummary {
   readonly #options: ZnodeSummaryOptions
-  readonly #groups = new Map<string, SubtreeChanges>()
-  readonly #separate = new Map<SeparateGroup, SubtreeChanges>()
+  readonly #changesBySubtree = new Map<string, SubtreeChanges>()
+  readonly #routineChanges = new Map<SeparateGroup, SubtreeChanges>()
 
   constructor(options: ZnodeSummaryOptions) {
     this.#options = options
@@ -43,19 +43,19 @@ export class ZnodeDiffSummary {
     if (difference.change === 'stat' && !this.#options.stat) return false
     const separateGroupName = separateGroupOf(difference, this.#options)
     const subtreeChanges = separateGroupName
-      ? groupIn(this.#separate, separateGroupName)
-      : groupIn(this.#groups, subtreeOf(difference.path, this.#options.path))
+      ? groupIn(this.#routineChanges, separateGroupName)
+      : groupIn(this.#changesBySubtree, subtreeOf(difference.path, this.#options.rootPath))
     count(subtreeChanges, difference)
     if (subtreeChanges.first.length < this.#options.maxExamples) subtreeChanges.first.push(difference)
     return true
   }
 
   get groups(): readonly SubtreeChanges[] {
-    return [...this.#groups.values()]
+    return [...this.#changesBySubtree.values()]
   }
 
   get separate(): readonly SubtreeChanges[] {
-    return separateNames.flatMap(groupName => this.#separate.get(groupName) ?? [])
+    return separateNames.flatMap(groupName => this.#routineChanges.get(groupName) ?? [])
   }
 }
 

@@ -39,7 +39,7 @@ interface Extraction {
  * Writes objects of a backup into a folder. The caller has decided that the manifest can be trusted.
  * @throws DcosctlError USAGE, REFUSED, or CHECK_FAILED for a bad object; WrongIdentityError; StoreError
  */
-export async function extractBackup(store: Store, cluster: string, manifest: Manifest, options: ExtractOptions) {
+export async function extractBackup(store: Store, clusterName: string, manifest: Manifest, options: ExtractOptions) {
   const { backup } = manifest
   const extractions = selectObjects(manifest, options.names).map((object): Extraction => {
     const isUnpacked = options.unpack && isArchive(object)
@@ -51,10 +51,10 @@ export async function extractBackup(store: Store, cluster: string, manifest: Man
   const assertNamesAreFree = () => Promise.all(extractions.map(({ name }) => assertNameIsFree(folder, name)))
   await assertNamesAreFree()
 
-  const objects = await removeFolderAfter(await mkdtemp(join(folder, '.dcosctl-extract-')), async stagingDir => {
+  const extracted = await removeFolderAfter(await mkdtemp(join(folder, '.dcosctl-extract-')), async stagingDir => {
     const written = []
     for (const [i, each] of extractions.entries()) {
-      const plaintext = readBackupObject({ store, cluster, backup }, each.object, decrypt)
+      const plaintext = readBackupObject({ store, cluster: clusterName, backup }, each.object, decrypt)
       const counts = await writeObject(plaintext, each, join(stagingDir, String(i))).catch((error: unknown) => {
         throw explainFailure(error, backup, each)
       })
@@ -65,20 +65,20 @@ export async function extractBackup(store: Store, cluster: string, manifest: Man
     return written
   })
 
-  const tableRows = objects.map(({ bytes, files }, i) => {
+  const tableRows = extracted.map(({ bytes, files }, i) => {
     const { name, isUnpacked } = extractions[i] ?? {}
     return [formatBytes(bytes), String(files), `${name}${isUnpacked ? '/' : ''}`]
   })
-  const skipped = objects.flatMap(({ path, skipped: names }) => names.map(name => toPrintableLine(join(path, name))))
-  const text = [
-    ...wrapReportLine(`Extracted ${formatCount(objects.length, 'object')} of ${backup} into ${folder}`),
+  const skipped = extracted.flatMap(({ path, skipped: names }) => names.map(name => toPrintableLine(join(path, name))))
+  const reportText = [
+    ...wrapReportLine(`Extracted ${formatCount(extracted.length, 'object')} of ${backup} into ${folder}`),
     '',
     formatTable(['size', 'files', 'path'], tableRows, [11, 6], false),
     ...(skipped.length === 0
       ? []
       : wrapReportLine(`Links and special files were left out: ${formatShortList(skipped)}. --no-unpack keeps them.`)),
   ].join('\n')
-  return { text, json: { backup, folder, objects }, error: undefined }
+  return { text: reportText, json: { backup, folder, objects: extracted }, error: undefined }
 }
 
 async function loadDecrypter(
@@ -121,19 +121,19 @@ async function* gunzip(gzipStream: AsyncIterable<Uint8Array>, maxBytes: number):
   const decompressor = createGunzip()
   const pipelineDone = pipeline(gzipStream, decompressor)
   pipelineDone.catch(() => {}) // The loop gets the error, and the promise is awaited below.
-  let bytes = 0
+  let unpackedBytes = 0
   for await (const chunk of decompressor) {
-    bytes += chunk.length
-    if (bytes > maxBytes) throw new OperationError(`it unpacks to more than ${formatBytes(maxBytes)}`)
+    unpackedBytes += chunk.length
+    if (unpackedBytes > maxBytes) throw new OperationError(`it unpacks to more than ${formatBytes(maxBytes)}`)
     yield chunk
   }
   await pipelineDone
 }
 
 function explainFailure(error: unknown, backup: string, { object }: Extraction): unknown {
-  const isDamaged = error instanceof StoreError && (error.trouble === 'damaged' || error.trouble === 'not-found')
-  const isOfThisHost = hasErrorCode(error, 'ENOSPC', 'EDQUOT', 'EACCES', 'EPERM', 'EROFS', 'EIO')
-  if (!isDamaged && (error instanceof StoreError || error instanceof WrongIdentityError || isOfThisHost)) return error
+  const isDamaged = error instanceof StoreError && (error.kind === 'damaged' || error.kind === 'not-found')
+  const isDiskError = hasErrorCode(error, 'ENOSPC', 'EDQUOT', 'EACCES', 'EPERM', 'EROFS', 'EIO')
+  if (!isDamaged && (error instanceof StoreError || error instanceof WrongIdentityError || isDiskError)) return error
   return new DcosctlError('CHECK_FAILED', {
     what: `${getPlainObjectName(object)} of ${backup} can't be extracted: ${errorMessage(error)}.`,
     state: 'Nothing was extracted.',

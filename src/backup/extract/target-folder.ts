@@ -15,18 +15,18 @@ const stickyBit = 0o1000
 function assertSafeFolder(path: string, stats: Stats): void {
   if (!stats.isDirectory())
     throw refusedError(`${path} is ${stats.isSymbolicLink() ? 'a link' : 'a file'}, not a folder.`, newFolderSuggestion)
-  const isOurs = stats.uid === process.getuid?.() || stats.uid === 0
-  const isShared = (stats.mode & 0o022) !== 0 && (stats.mode & stickyBit) === 0
-  if (!isOurs || isShared) throw refusedError(`Other users can write to ${path}.`, newFolderSuggestion)
+  const isOwnerTrusted = stats.uid === process.getuid?.() || stats.uid === 0
+  const othersCanWrite = (stats.mode & 0o022) !== 0 && (stats.mode & stickyBit) === 0
+  if (!isOwnerTrusted || othersCanWrite) throw refusedError(`Other users can write to ${path}.`, newFolderSuggestion)
 }
 
 /**
  * Creates the folder if it is missing, and returns its real path.
  * @throws DcosctlError REFUSED if others can write to it, or it has too little space
  */
-export async function openTargetFolder(to: string, requiredBytes: number): Promise<string> {
-  if (!(await ignoreMissing(realpath(to)))) await mkdir(to, { recursive: true, mode: privateFolderMode })
-  const resolvedFolder = await realpath(to)
+export async function openTargetFolder(folder: string, requiredBytes: number): Promise<string> {
+  if (!(await ignoreMissing(realpath(folder)))) await mkdir(folder, { recursive: true, mode: privateFolderMode })
+  const resolvedFolder = await realpath(folder)
   assertSafeFolder(resolvedFolder, await lstat(resolvedFolder))
   const { bavail, bsize } = await statfs(resolvedFolder)
   if (bavail * bsize < requiredBytes)

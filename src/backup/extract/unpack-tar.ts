@@ -21,10 +21,10 @@ export interface UnpackedTar {
 
 /** Returns the path below the folder; `.` is the folder itself. */
 function toRelativePath(entryName: string): string {
-  const parts = entryName.split('/').filter(segment => segment !== '' && segment !== '.')
-  if (entryName.startsWith('/') || parts.includes('..'))
+  const segments = entryName.split('/').filter(segment => segment !== '' && segment !== '.')
+  if (entryName.startsWith('/') || segments.includes('..'))
     throw new OperationError(`${JSON.stringify(entryName)} in it would lead out of the folder`)
-  return parts.join('/') || '.'
+  return segments.join('/') || '.'
 }
 
 /**
@@ -36,23 +36,23 @@ export async function unpackTar(
   targetFolder: string,
   maxPaths = defaultMaxPaths,
 ): Promise<UnpackedTar> {
-  const folders = new Set(['.'])
+  const createdFolders = new Set(['.'])
   const files = new Set<string>()
-  const skipped: string[] = []
-  let bytes = 0
+  const skippedPaths: string[] = []
+  let writtenBytes = 0
 
   function assertNewPath(path: string): void {
-    if (files.has(path) || folders.has(path)) throw new OperationError(`${JSON.stringify(path)} is in it twice`)
-    if (folders.size + files.size + skipped.length > maxPaths)
+    if (files.has(path) || createdFolders.has(path)) throw new OperationError(`${JSON.stringify(path)} is in it twice`)
+    if (createdFolders.size + files.size + skippedPaths.length > maxPaths)
       throw new OperationError(`it has more than ${maxPaths} files and folders`)
   }
 
   async function ensureFolder(path: string): Promise<void> {
-    if (folders.has(path)) return
+    if (createdFolders.has(path)) return
     await ensureFolder(dirname(path))
     assertNewPath(path)
     await mkdir(join(targetFolder, path), { mode: privateFolderMode })
-    folders.add(path)
+    createdFolders.add(path)
   }
 
   await mkdir(targetFolder, { mode: privateFolderMode })
@@ -67,7 +67,7 @@ export async function unpackTar(
     }
     assertNewPath(path)
     if (type !== 'file' && type !== 'link') {
-      skipped.push(path)
+      skippedPaths.push(path)
       continue
     }
     await ensureFolder(dirname(path))
@@ -81,9 +81,9 @@ export async function unpackTar(
         flag: 'wx',
         mode: mode & 0o111 ? 0o700 : privateFileMode,
       })
-      bytes += size
+      writtenBytes += size
     }
     files.add(path)
   }
-  return { files: files.size, bytes, skipped }
+  return { files: files.size, bytes: writtenBytes, skipped: skippedPaths }
 }

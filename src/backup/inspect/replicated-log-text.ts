@@ -35,10 +35,10 @@ function formatOneLog(verdict: ReplicatedLogCheckResult): string {
 
 export const formatLogDamage = ({
   file,
-  offset,
+  damageOffset,
   problem,
 }: Extract<ReplicatedLogCheckResult, { readonly sound: false }>): string =>
-  `${file}${offset === undefined ? '' : `, byte ${offset}`}: ${problem}`
+  `${file}${damageOffset === undefined ? '' : `, byte ${damageOffset}`}: ${problem}`
 
 function registryLines({ agents, unreachable, gone, quotas, weights, minimumCapabilities }: RegistrySummary): string[] {
   const formatAmounts = (amountByResource: Readonly<Record<string, number>>) =>
@@ -74,7 +74,7 @@ function overlayLines({ overlays, agents }: OverlaySummary): string[] {
 
 const indented = (line: string): string => `  ${line}`
 
-const printableItem = (text: string): string => indented(toPrintableLine(text))
+const printableItem = (line: string): string => indented(toPrintableLine(line))
 
 const table = (columnTitles: readonly string[], rows: readonly (readonly string[])[]): string[] =>
   rows.length === 0 ? [] : alignColumns([columnTitles, ...rows.map(row => row.map(toPrintableLine))], 0).map(indented)

@@ -66,30 +66,30 @@ function truncatePath(znodeKey: string, rootKey: string, depth: number): string 
 
 /** Counts how often each size occurs. This saves memory, because there are few distinct sizes. */
 class SizeHistogram {
-  readonly #times = new Map<number, number>()
+  readonly #countBySize = new Map<number, number>()
   #znodes = 0
-  #bytes = 0
-  #withoutAcl = 0
+  #totalBytes = 0
+  #openAclCount = 0
 
   add({ data, acl }: Znode): void {
     const dataBytes = data?.length ?? 0
-    this.#times.set(dataBytes, (this.#times.get(dataBytes) ?? 0) + 1)
+    this.#countBySize.set(dataBytes, (this.#countBySize.get(dataBytes) ?? 0) + 1)
     this.#znodes++
-    this.#bytes += dataBytes
-    if (acl && isOpenAcl(acl)) this.#withoutAcl++
+    this.#totalBytes += dataBytes
+    if (acl && isOpenAcl(acl)) this.#openAclCount++
   }
 
   sizes(): ZnodeSizeStats {
-    const sortedSizeCounts = [...this.#times].sort(([a], [b]) => a - b)
-    const mean = this.#znodes === 0 ? 0 : this.#bytes / this.#znodes
+    const sortedSizeCounts = [...this.#countBySize].sort(([a], [b]) => a - b)
+    const mean = this.#znodes === 0 ? 0 : this.#totalBytes / this.#znodes
     return {
       znodes: this.#znodes,
-      bytes: this.#bytes,
+      bytes: this.#totalBytes,
       min: sortedSizeCounts.at(0)?.[0] ?? 0,
       mean: Math.round(mean * 10) / 10,
       p99: atRank(sortedSizeCounts, Math.ceil(0.99 * this.#znodes)),
       max: sortedSizeCounts.at(-1)?.[0] ?? 0,
-      withoutAcl: this.#withoutAcl,
+      withoutAcl: this.#openAclCount,
     }
   }
 }

@@ -35,14 +35,14 @@ export async function openStoredZookeeperFiles(
   backupName: string,
   { config, identity }: ConfigAndIdentityFlags,
 ): Promise<StoredZookeeperFiles> {
-  const file = await loadConfig({ config })
-  const signingKeys = openAccountSigningKeys(file, process.env)
-  const mainCtx = { file, signing: signingKeys, store: () => openStore(file) }
+  const clusterFile = await loadConfig({ config })
+  const signingKeys = openAccountSigningKeys(clusterFile, process.env)
+  const mainCtx = { file: clusterFile, signing: signingKeys, store: () => openStore(clusterFile) }
   const backupLocation = await findStoreThatHasBackup(mainCtx, backupName)
   const ctx = getContextForStore(mainCtx, backupLocation.store)
   const store = await ctx.store()
   const manifest = await loadBackupManifest(ctx, backupLocation.backup)
-  const backupRef = { store, cluster: file.cluster.name, backup: manifest.backup }
+  const backupRef = { store, cluster: clusterFile.cluster.name, backup: manifest.backup }
   const signature = await checkBackupSignature(store, backupRef.cluster, manifest, await signingKeys.trusted())
   if (signature.by !== 'trusted') writeStderr(`Warning: ${backupRef.backup} is ${formatSignatureStatus(signature)}.\n`)
   const objectKind = manifest.objects.some(backupObject => hasObjectKind(backupObject, 'zookeeper-znodes'))
@@ -51,7 +51,7 @@ export async function openStoredZookeeperFiles(
   const { source, object } = pinFirstBackupObjectOfKind(store.where, manifest, objectKind, { identity })
   const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
   const readObject = () => readBackupObject(backupRef, object, decrypt)
-  const commonFields = { backup: backupRef.backup, clusterKind: getClusterKindAdapter({ file }) }
+  const commonFields = { backup: backupRef.backup, clusterKind: getClusterKindAdapter({ file: clusterFile }) }
   if (hasObjectKind(object, 'zookeeper-files'))
     return { ...commonFields, fuzzEnd: BigInt(object.content.fuzzEnd), open: () => openZookeeperArchive(readObject) }
   const { files, zxid, claim } = await convertApiCopyToFiles(readObject())

@@ -16,7 +16,7 @@ const maxTextBytes = 4096
 const maxDumpedBytes = 256
 
 interface Child {
-  readonly key: string
+  readonly znodeKey: string
   readonly children: number
   readonly bytes: number
 }
@@ -30,9 +30,9 @@ export async function formatZnodeDetails(
   const isChildKey = childMatcher(path)
   const children: Child[] = []
   let foundZnode: Znode | undefined
-  for await (const [key, znode] of state.znodes()) {
-    if (key === wantedKey) foundZnode = { ...znode, data: znode.data && Buffer.from(znode.data) }
-    else if (isChildKey(key)) children.push({ key, children: znode.children, bytes: znode.data?.length ?? 0 })
+  for await (const [znodeKey, znode] of state.znodes()) {
+    if (znodeKey === wantedKey) foundZnode = { ...znode, data: znode.data && Buffer.from(znode.data) }
+    else if (isChildKey(znodeKey)) children.push({ znodeKey, children: znode.children, bytes: znode.data?.length ?? 0 })
   }
   return foundZnode && formatZnode(path, foundZnode, children, state.rules)
 }
@@ -123,7 +123,7 @@ function hexLines(bytes: Buffer): readonly string[] {
 function childLines(children: readonly Child[]): readonly string[] {
   if (children.length === 0) return ['', 'No children.']
   const rows = children
-    .toSorted((a, b) => (a.key < b.key ? -1 : 1))
-    .map(child => [String(child.children), formatBytes(child.bytes), toPrintableLine(znodeKeyToPath(child.key))])
+    .toSorted((a, b) => (a.znodeKey < b.znodeKey ? -1 : 1))
+    .map(child => [String(child.children), formatBytes(child.bytes), toPrintableLine(znodeKeyToPath(child.znodeKey))])
   return ['', ...alignColumns([['children', 'data', 'child'], ...rows], 2)]
 }

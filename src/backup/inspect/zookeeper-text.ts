@@ -97,10 +97,10 @@ export async function* formatTransactionLogLines(
   const wantedZnodeKey = options.path === undefined ? undefined : pathToZnodeKey(options.path)
   for await (const logEntry of logEntries) {
     if (logEntry.kind === 'trouble') {
-      options.onGap(logEntry.note)
+      options.onGap(logEntry.damage)
       yield options.json
-        ? JSON.stringify({ missing: logEntry.note })
-        : `-- transactions are missing here: ${formatInspectionNote(logEntry.note)}`
+        ? JSON.stringify({ missing: logEntry.damage })
+        : `-- transactions are missing here: ${formatInspectionNote(logEntry.damage)}`
     } else if (wantedZnodeKey === undefined || logEntry.change.path === wantedZnodeKey) {
       yield options.json ? JSON.stringify(loggedChangeToJson(logEntry.change)) : asText(logEntry.change)
     }
@@ -113,7 +113,7 @@ export function loggedChangeToJson({ zxid, time, session, path, ...otherFields }
 }
 
 function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sessionEnded }: LoggedChange): string {
-  const details = [
+  const detailTexts = [
     ...(version === undefined ? [] : [`version ${version}`]),
     ...(bytes === undefined ? [] : [`${bytes} B`]),
     ...(sessionEnded ? ['ephemeral, its session ended'] : ephemeral ? ['ephemeral'] : []),
@@ -124,7 +124,7 @@ function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sess
     formatHex(session).padEnd(18),
     op.padEnd(13),
     path === undefined ? '' : toPrintableLine(znodeKeyToPath(path)),
-    details.length === 0 ? '' : `(${details.join(', ')})`,
+    detailTexts.length === 0 ? '' : `(${detailTexts.join(', ')})`,
   ]
     .join(' ')
     .trimEnd()

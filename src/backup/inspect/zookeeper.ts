@@ -67,19 +67,19 @@ export async function inspectZookeeper(flags: InspectZookeeperFlags, output: Wri
   // With pretenuring, V8 would put short-lived znodes into the old space: 50 MB for a million znodes. The flag is set
   // at run time, because on Node's command line it disables Node's compiled code (40 ms per start).
   setFlagsFromString('--no-allocation-site-pretenuring')
-  const upTo = parseZxidFlag('at', flags.at)
+  const upToZxid = parseZxidFlag('at', flags.at)
   const fuzzEnd = parseZxidFlag('fuzz-end', flags.fuzzEnd)
   if (path !== undefined && !path.startsWith('/')) throw usageError(`--path ${path}: a path starts with /.`)
   const { files, stored } = await resolveSource(flags)
-  if (stored?.apiCopy && (flags.log || (upTo ?? fuzzEnd) !== undefined))
+  if (stored?.apiCopy && (flags.log || (upToZxid ?? fuzzEnd) !== undefined))
     throw usageError(
       `${files} was taken through the API, so it has one state and no transactions.`,
       'leave out --log, --at and --fuzz-end',
       suggest`see what changed since:  dcosctl backup diff ${files}`,
     )
-  if (flags.log) return { error: await writeChanges(flags, stored, upTo, output) }
-  const inspection = await rebuildZookeeperStateFromFiles(files, { upTo, fuzzEnd, storedFiles: stored })
-  const error = inexactZookeeperStateError(files, inspection, upTo)
+  if (flags.log) return { error: await writeChanges(flags, stored, upToZxid, output) }
+  const inspection = await rebuildZookeeperStateFromFiles(files, { upTo: upToZxid, fuzzEnd, storedFiles: stored })
+  const error = inexactZookeeperStateError(files, inspection, upToZxid)
   if (inspection.claim === 'none') {
     if (flags.stats && json) return { error, json: headJson(inspection) }
     await writeLines(
@@ -108,8 +108,8 @@ async function resolveSource({
   ...accessFlags
 }: InspectZookeeperFlags): Promise<{ files: string; stored?: StoredZookeeperFiles }> {
   if ((files !== 'latest' && !isBackupId(files)) || existsSync(files)) return { files }
-  const stored = await (await import('./stored.ts')).openStoredZookeeperFiles(files, accessFlags)
-  return { files: stored.backup, stored }
+  const storedFiles = await (await import('./stored.ts')).openStoredZookeeperFiles(files, accessFlags)
+  return { files: storedFiles.backup, stored: storedFiles }
 }
 
 const smallTreeBytes = 16 * 1024 * 1024
@@ -213,7 +213,7 @@ interface ReadZookeeperStateOptions {
 
 /** Rebuilds ZooKeeper's state from its files. @throws DcosctlError USAGE if `path` can't be inspected; disk errors */
 export async function rebuildZookeeperStateFromFiles(
-  path: string,
+  inspectedPath: string,
   { upTo, fuzzEnd, storedFiles }: ReadZookeeperStateOptions,
 ): Promise<ZookeeperInspection> {
   if (storedFiles) {
@@ -229,8 +229,8 @@ export async function rebuildZookeeperStateFromFiles(
     }
   }
   try {
-    const files = await openFolderOrArchiveForInspect(path)
-    const manifestInfo = await readArchiveManifestInfo(path)
+    const files = await openFolderOrArchiveForInspect(inspectedPath)
+    const manifestInfo = await readArchiveManifestInfo(inspectedPath)
     const inspection = await rebuildAndVerifyZookeeperTree(files, { upTo, fuzzEnd: fuzzEnd ?? manifestInfo.fuzzEnd })
     return { ...inspection, notes: [...manifestInfo.notes, ...inspection.notes] }
   } catch (error) {

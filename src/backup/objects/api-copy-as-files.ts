@@ -38,13 +38,13 @@ export async function convertApiCopyToFiles(dumpStream: AsyncIterable<Uint8Array
   })
   const zxid = maxZxid(newestZxid, BigInt(dumpHeader.zxid ?? 0))
   const snapshotChunks = [...snapshotBuilder.encode()]
-  const files = {
+  const dataFiles = {
     names: [`snapshot.${zxid.toString(16)}`],
     async *open() {
       yield* snapshotChunks
     },
   }
-  return { files, zxid, znodes: dumpHeader.znodes, claim: dumpHeader.claim }
+  return { files: dataFiles, zxid, znodes: dumpHeader.znodes, claim: dumpHeader.claim }
 }
 
 export const inexactApiCopyText = 'was copied through the API while it changed, and is not proven to be one state'

@@ -29,17 +29,17 @@ export interface ZookeeperMemberToCopyFrom {
 interface EarlierTries {
   /** Members whose files produced a wrong tree, or no tree at all. */
   readonly rejected: Set<NodeName>
-  readonly warnings: Set<string>
+  readonly shownWarnings: Set<string>
 }
 
-const getEarlierTries = oncePerContext((): EarlierTries => ({ rejected: new Set(), warnings: new Set() }))
+const getEarlierTries = oncePerContext((): EarlierTries => ({ rejected: new Set(), shownWarnings: new Set() }))
 
 /**
  * Marks a member as a bad source. The next attempt prefers other members, and first finds out which ones have the right
  * tree.
  */
-export const markMemberAsBadCopySource = (ctx: ClusterContext, name: NodeName): void =>
-  void getEarlierTries(ctx).rejected.add(name)
+export const markMemberAsBadCopySource = (ctx: ClusterContext, memberName: NodeName): void =>
+  void getEarlierTries(ctx).rejected.add(memberName)
 
 /**
  * Chooses the member to copy from. The members are compared again, because the plan may be days old.
@@ -59,9 +59,9 @@ export async function chooseZookeeperMemberToCopyFrom(
   const from = sortMembersByAgreement([planned, ...orElse], compared).find(name => !rejected.has(name)) ?? planned
   if (!hasDivergedMembers(compared)) return { from, marks: isKnownDiverged(ctx, from) ? { noMajority: true } : {} }
   warnOnce(ctx, compared)
-  const isOfMajority = compared.hasMajority && compared.groups[0]?.includes(from)
+  const isInMajority = compared.hasMajority && compared.groups[0]?.includes(from)
   const oddMembers = [...findDivergedMembers(compared)]
-  return { from, marks: { ...(!isOfMajority && { noMajority: true }), ...(oddMembers.length > 0 && { oddMembers }) } }
+  return { from, marks: { ...(!isInMajority && { noMajority: true }), ...(oddMembers.length > 0 && { oddMembers }) } }
 }
 
 /**
@@ -69,10 +69,10 @@ export async function chooseZookeeperMemberToCopyFrom(
  * repair the member.
  */
 function warnOnce(ctx: ClusterContext, comparison: MemberComparisonResult): void {
-  const { warnings } = getEarlierTries(ctx)
+  const { shownWarnings } = getEarlierTries(ctx)
   const suggestion = suggestDisagreementFix(comparison, comparison.leader)
-  if (warnings.has(String(suggestion))) return
-  warnings.add(String(suggestion))
+  if (shownWarnings.has(String(suggestion))) return
+  shownWarnings.add(String(suggestion))
   const warningLines = wrapText(
     `Warning: ZooKeeper's members disagree: ${formatDisagreement(comparison)}.`,
     defaultWrapColumns,

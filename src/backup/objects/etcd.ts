@@ -85,9 +85,9 @@ export const readSnapshotFromEtcdArchive = (archive: AsyncIterable<Uint8Array>):
 /** @throws OperationError if the archive has such keys, but they can't be read */
 export async function readV2KeysFromEtcdArchive(archive: AsyncIterable<Uint8Array>): Promise<readonly EtcdV2Key[]> {
   const file = await withEntry(archive, v2KeysName, entry => readStreamToBuffer(Readable.from(entry), maxV2KeysBytes))
-  const keys = file ? parseEtcdV2Keys(file.toString()) : []
-  if (!keys) throw new OperationError(`${v2KeysName} in the archive of etcd is no list of keys`)
-  return keys
+  const v2Keys = file ? parseEtcdV2Keys(file.toString()) : []
+  if (!v2Keys) throw new OperationError(`${v2KeysName} in the archive of etcd is no list of keys`)
+  return v2Keys
 }
 
 type EntryReader<T> = (entryStream: AsyncIterable<unknown>, sizeBytes: number) => Promise<T>

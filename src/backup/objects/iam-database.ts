@@ -47,14 +47,14 @@ const maxKeptChars = 65_536
 export async function validateSqlDump(stream: AsyncIterable<Uint8Array>): Promise<{ readonly tables: number }> {
   let head = ''
   let partialLine = ''
-  let tables = 0
+  let tableCount = 0
   const decoder = new TextDecoder('utf-8', { fatal: true })
   const consumeText = (chunkText: string) => {
     if (head.length < maxKeptChars) head += chunkText.slice(0, maxKeptChars - head.length)
     const completeLines = (partialLine + chunkText).split('\n')
     partialLine = (completeLines.pop() ?? '').slice(-maxKeptChars)
     for (const fullLine of completeLines) {
-      if (/^CREATE TABLE\b/.test(fullLine)) tables++
+      if (/^CREATE TABLE\b/.test(fullLine)) tableCount++
       if (fullLine.trim() !== '') last = fullLine
     }
   }
@@ -63,7 +63,7 @@ export async function validateSqlDump(stream: AsyncIterable<Uint8Array>): Promis
   consumeText(`${decoder.decode()}\n`)
   if (head.trim() === '') throw new OperationError('the dump of the IAM database is empty')
   if (!dumpStartPattern.test(head)) throw new OperationError(`the dump of the IAM database does not begin like SQL`)
-  if (tables === 0) throw new OperationError('the dump of the IAM database creates no table')
+  if (tableCount === 0) throw new OperationError('the dump of the IAM database creates no table')
   if (!last.trimEnd().endsWith(';')) throw new OperationError('the dump of the IAM database ends within a statement')
-  return { tables }
+  return { tables: tableCount }
 }

@@ -22,21 +22,21 @@ import type { ObjectSourceOpener } from './object-source.ts'
 const jsonApiSource =
   <T>(
     serviceName: 'mesos' | 'marathon' | 'metronome',
-    path: string,
+    apiPath: string,
     responseSchema: z.ZodType<T>,
     summarizeBody: (body: T) => ObjectContentFields,
     confirmService: (serviceClient: HttpService) => Promise<void> = async () => {},
   ): ObjectSourceOpener =>
   async (ctx, { what }) => {
     // Look up the leader again, because it may have changed since planning. Other masters know less, or nothing.
-    const from = await leaders[serviceName](ctx)
-    const serviceClient = createNodeServiceHttpClient(ctx, from, serviceName)
-    const response = await serviceClient.request({ path, isLarge: true })
+    const leaderNode = await leaders[serviceName](ctx)
+    const serviceClient = createNodeServiceHttpClient(ctx, leaderNode, serviceName)
+    const response = await serviceClient.request({ path: apiPath, isLarge: true })
     const objectMetadata = objectContentSchema.parse({
       kind: what,
-      from,
-      path,
-      ...summarizeBody(parseJsonResponse(serviceClient, path, response, responseSchema)),
+      from: leaderNode,
+      path: apiPath,
+      ...summarizeBody(parseJsonResponse(serviceClient, apiPath, response, responseSchema)),
     })
     await confirmService(serviceClient)
     async function* plain() {

@@ -50,19 +50,19 @@ const maxFactFileBytes = 65_536
  * @throws Error if the archive is damaged or cut off
  */
 export async function summarizeNodeFilesArchive(tarStream: AsyncIterable<unknown>): Promise<NodeFilesSummary> {
-  let files = 0
+  let fileCount = 0
   const textByFileName = new Map<string, string>()
-  for await (const entry of readTarEntries(tarStream)) {
-    const { name } = entry.header
+  for await (const tarEntry of readTarEntries(tarStream)) {
+    const { name } = tarEntry.header
     // Hold only the cluster id file and the version file in memory: other files in the archive may have any size.
     if (name === `./${clusterIdFile}` || name === `./${dcosVersionFile}`)
-      textByFileName.set(name, (await readStreamToBuffer(entry, maxFactFileBytes)).toString('utf8').trim())
-    else for await (const _ of entry);
-    if (entry.header.type === 'file') files++
-    if (entry.header.type === 'symlink') throw new OperationError(`${name} is a link, not what it leads to`)
+      textByFileName.set(name, (await readStreamToBuffer(tarEntry, maxFactFileBytes)).toString('utf8').trim())
+    else for await (const _ of tarEntry);
+    if (tarEntry.header.type === 'file') fileCount++
+    if (tarEntry.header.type === 'symlink') throw new OperationError(`${name} is a link, not what it leads to`)
   }
   return {
-    files,
+    files: fileCount,
     clusterId: textByFileName.get(`./${clusterIdFile}`),
     version: parseDcosVersionFile(textByFileName.get(`./${dcosVersionFile}`)),
   }

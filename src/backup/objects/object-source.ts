@@ -9,7 +9,7 @@ import type { ObjectContent } from '../../store/content.ts'
 
 export interface ObjectSource {
   /** The node that was actually used, if the source chooses between several. */
-  readonly from?: NodeName
+  readonly sourceNode?: NodeName
   /** The unencrypted bytes. Reading them fails if the content can't be decoded. */
   readonly plain: AsyncIterable<Uint8Array>
   /** Returns the object's description for the manifest. Call this after `plain` has ended. */
@@ -50,7 +50,7 @@ export function decodeWhileCopying<T>(
   const decoderInput = new PassThrough()
   const decodePromise = decode(decoderInput)
   decodePromise.catch(() => decoderInput.destroy()) // Avoids an unhandled rejection: the promise is awaited below.
-  let decodeResult: { readonly as: T } | undefined
+  let decodeResult: { readonly value: T } | undefined
   async function* plain() {
     try {
       for await (const chunk of sourceStream) {
@@ -58,7 +58,7 @@ export function decodeWhileCopying<T>(
         yield chunk
       }
       decoderInput.end()
-      decodeResult = { as: await decodePromise }
+      decodeResult = { value: await decodePromise }
     } catch (error) {
       decoderInput.destroy()
       throw error
@@ -68,7 +68,7 @@ export function decodeWhileCopying<T>(
     stream: plain(),
     result() {
       if (!decodeResult) throw new Error('what is in it is known once the stream has ended')
-      return decodeResult.as
+      return decodeResult.value
     },
   }
 }

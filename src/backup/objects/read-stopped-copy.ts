@@ -21,7 +21,7 @@ export const stoppedCopyFolderPrefix = '.dcosctl-stopped-copy.'
 export interface ServiceUnitAndCopyFolder extends ServiceDataLocation {
   readonly label: string
   /** The folder for this run's copy. It is beside the data, because hard links need the same disk. */
-  readonly copy: string
+  readonly copyFolder: string
 }
 
 export async function getServiceUnitAndCopyFolder(
@@ -31,7 +31,7 @@ export async function getServiceUnitAndCopyFolder(
   runId: string,
 ): Promise<ServiceUnitAndCopyFolder> {
   const data = service === 'mesos-master' ? await findMesosMasterDataLocation(ctx, node) : zookeeperDataLocation
-  return { ...data, label: serviceLabels[service], copy: `${data.root}/${stoppedCopyFolderPrefix}${runId}` }
+  return { ...data, label: serviceLabels[service], copyFolder: `${data.root}/${stoppedCopyFolderPrefix}${runId}` }
 }
 
 /**
@@ -51,7 +51,7 @@ export async function streamCopyTakenWhileStopped(
   return host.stream(script, {
     purpose: 'reading the stopped copy',
     runAs: copyLocation,
-    variables: { folder: copyLocation.copy },
+    variables: { folder: copyLocation.copyFolder },
     idleTimeoutMs: streamIdleTimeoutMs,
     signal,
   })

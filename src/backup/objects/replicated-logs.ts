@@ -78,8 +78,8 @@ async function hotCopy(ctx: ClusterContext, node: NodeName, signal: AbortSignal)
 
 interface Copy {
   readonly from: NodeName
-  readonly bytes: Buffer
-  readonly logs: ObjectContentFields
+  readonly archive: Buffer
+  readonly manifestFields: ObjectContentFields
   readonly concerns: readonly string[]
   /** The last position of the registry's log. */
   readonly end: number
@@ -101,11 +101,11 @@ async function copyNewestReplicatedLogs(
   streamLogsFrom: (node: NodeName) => Promise<AsyncIterable<Uint8Array>>,
 ): Promise<ObjectSource> {
   const endPositions: number[] = []
-  const incomplete: { from: NodeName; why: string }[] = []
-  const readCopyFrom = async (from: NodeName): Promise<Copy> => {
-    const logCopy = await readCopy(ctx, from, await streamLogsFrom(from), leaderRegistry)
+  const incompleteCopies: { from: NodeName; why: string }[] = []
+  const readCopyFrom = async (sourceNode: NodeName): Promise<Copy> => {
+    const logCopy = await readCopy(ctx, sourceNode, await streamLogsFrom(sourceNode), leaderRegistry)
     endPositions.push(logCopy.end)
-    if (!isWhole(logCopy)) incomplete.push({ from, why: logCopy.concerns.join('; ') })
+    if (!isWhole(logCopy)) incompleteCopies.push({ from: sourceNode, why: logCopy.concerns.join('; ') })
     return logCopy
   }
   let bestCopy = await readCopyFrom(firstNode)
@@ -114,19 +114,19 @@ async function copyNewestReplicatedLogs(
     const candidateCopy = await readCopyFrom(otherNode).catch(() => undefined)
     if (candidateCopy && isBetter(candidateCopy, bestCopy)) bestCopy = candidateCopy
   }
-  const { from, bytes, logs, end } = bestCopy
+  const { from, archive, manifestFields, end } = bestCopy
   // Every write is in the logs of a majority, so the longest log among a majority has all writes.
   const isNewest = endPositions.length >= getQuorumSize(ctx.file.masters.length) && end === Math.max(...endPositions)
   const leaderComparison = 'notCompared' in bestCopy.comparison && isNewest ? { behind: [] } : bestCopy.comparison
   return {
-    from,
-    plain: bytesToStream(bytes),
+    sourceNode: from,
+    plain: bytesToStream(archive),
     content: () => ({
       kind: 'replicated-logs',
       from,
-      logs,
+      logs: manifestFields,
       ...leaderComparison,
-      ...(incomplete.length > 0 && { incomplete }),
+      ...(incompleteCopies.length > 0 && { incomplete: incompleteCopies }),
     }),
   }
 }
@@ -141,19 +141,19 @@ const isBetter = (logCopy: Copy, otherCopy: Copy): boolean =>
 
 async function readCopy(
   ctx: ClusterContext,
-  from: NodeName,
+  sourceNode: NodeName,
   archiveStream: AsyncIterable<Uint8Array>,
   leaderRegistry: LeaderRegistryResult,
 ): Promise<Copy> {
-  const bytes = await readStreamToBuffer(archiveStream, maxLogArchiveBytes)
-  const logVerdicts = await decodeLogArchive(Readable.from([bytes]))
-  const logs = replicatedLogsToManifestFields(from, logVerdicts)
+  const archive = await readStreamToBuffer(archiveStream, maxLogArchiveBytes)
+  const logVerdicts = await decodeLogArchive(Readable.from([archive]))
+  const manifestFields = replicatedLogsToManifestFields(sourceNode, logVerdicts)
   const soundLogs = logVerdicts.filter(verdict => verdict.sound)
   const replicaByLog = new Map(soundLogs.map(({ log, settledReplica }) => [log, settledReplica]))
   return {
-    from,
-    bytes,
-    logs,
+    from: sourceNode,
+    archive,
+    manifestFields,
     concerns: soundLogs.flatMap(({ log, concerns }) => concerns.map(concern => `${log}: ${concern}`)),
     end: replicaByLog.get('replicated_log')?.end ?? 0,
     comparison: await compare(ctx, replicaByLog, leaderRegistry),
@@ -162,15 +162,15 @@ async function readCopy(
 
 /** The leading master's registry and overlay subnets, or the reason why they could not be fetched. */
 type LeaderRegistryResult =
-  | { readonly registry: RegistrySummary; readonly overlay: readonly AgentSubnets[] }
+  | { readonly registry: RegistrySummary; readonly subnets: readonly AgentSubnets[] }
   | { readonly notCompared: string }
 
 /** Fetches the leader's registry. Call this before copying the logs that it will be compared with. */
 async function fetchLeaderRegistry(ctx: ClusterContext): Promise<LeaderRegistryResult> {
   try {
     const leaderClient = await getMesosLeaderClient(ctx)
-    const [registry, overlay] = await Promise.all([fetchRegistry(leaderClient), fetchOverlaySubnets(leaderClient)])
-    return { registry, overlay }
+    const [registry, subnets] = await Promise.all([fetchRegistry(leaderClient), fetchOverlaySubnets(leaderClient)])
+    return { registry, subnets }
   } catch (error) {
     return { notCompared: withoutLineBreaks(errorMessage(error)) }
   }
@@ -189,9 +189,9 @@ async function compare(
   const copiedSubnets = new Set(overlayVariable ? subnetsIn(summarizeOverlay(overlayVariable).agents) : [])
   try {
     const now = () => getMesosLeaderClient(ctx).then(fetchRegistry)
-    const { lacks, keeps } = await findStaleRegistryEntries(summarizeRegistryVariable(registry), before.registry, now)
-    const lostSubnets = subnetsIn(before.overlay).filter(subnet => !copiedSubnets.has(subnet))
-    return { behind: formatRegistryDiff({ lacks: [...lacks, ...lostSubnets], keeps }).map(withoutLineBreaks) }
+    const { missing, stale } = await findStaleRegistryEntries(summarizeRegistryVariable(registry), before.registry, now)
+    const lostSubnets = subnetsIn(before.subnets).filter(subnet => !copiedSubnets.has(subnet))
+    return { behind: formatRegistryDiff({ missing: [...missing, ...lostSubnets], stale }).map(withoutLineBreaks) }
   } catch (error) {
     return { notCompared: withoutLineBreaks(errorMessage(error)) }
   }
@@ -208,7 +208,7 @@ export function replicatedLogsToManifestFields(
   return Object.fromEntries(
     verdicts.map(verdict => {
       if (verdict.sound) return [verdict.log, describe(verdict)]
-      const at = verdict.offset === undefined ? '' : ` at byte ${verdict.offset}`
+      const at = verdict.damageOffset === undefined ? '' : ` at byte ${verdict.damageOffset}`
       throw new OperationError(`the ${verdict.log} of ${node} is not sound: ${verdict.file}${at}: ${verdict.problem}`)
     }),
   )

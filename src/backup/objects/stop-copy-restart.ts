@@ -34,10 +34,10 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
     const host = await ctx.hosts.host(node)
     if ((await getNodeStepState(host, { run, part: partIdForAttempt(part, attempt) })).state === 'running')
       return 'under-way'
-    const { unit, root, copy } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
+    const { unit, root, copyFolder } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
     const probeOutput = await runScriptOrThrow(host, `looking at ${unit}`, probeScript, {
       runAs: 'root',
-      variables: { unit, root, folder: copy },
+      variables: { unit, root, folder: copyFolder },
       timeoutMs: requestTimeoutMs,
     })
     return probeOutput.trim() === 'active copied' ? 'in-place' : 'absent'
@@ -53,11 +53,11 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
       run,
       part: restartTimerName(service),
       script: withVariables('systemctl start "$unit"', { unit }),
-      seconds: maxDowntimeSeconds,
+      delaySeconds: maxDowntimeSeconds,
     })
     const nodeStepId = { run, part: partIdForAttempt(part, attempt) }
     await startNodeStep(host, { ...nodeStepId, script: buildCopyScript(service, copyLocation), token })
-    const unreachable = (disconnectReason: string) =>
+    const onUnreachable = (disconnectReason: string) =>
       log(`lost the connection to ${node}, which continues on its own: ${disconnectReason}`, 'warning')
     let downSeconds = ''
     const onLine = (outputLine: string) => {
@@ -65,7 +65,7 @@ export const stopCopyAndRestartServiceHandler: ActionHandler<'copy-stopped'> = {
       if (reportedDownSeconds === undefined) log(outputLine)
       else downSeconds = reportedDownSeconds
     }
-    const outcome = await followNodeStep(getHost, nodeStepId, { log: onLine, signal, unreachable, giveUpAfterMs })
+    const outcome = await followNodeStep(getHost, nodeStepId, { onLine, signal, onUnreachable, giveUpAfterMs })
     if (outcome.state === 'ended' && outcome.exit === 0) return `${label} on ${node} was stopped for ${downSeconds} s`
     const outputTailSuffix = outcome.tail.length > 0 ? `: ${outcome.tail.slice(-3).join(' / ')}` : ''
     throw new OperationError(`${describeScriptFailure(`copy on ${node}`, outcome)}${outputTailSuffix}`)
@@ -77,10 +77,10 @@ export const startServiceAfterCopyHandler: ActionHandler<'start-again'> = {
   /** Always run the step, because the timer must be disarmed too. Starting and disarming are both idempotent. */
   probe: async () => 'absent',
 
-  async perform({ node, service }, ctx, { run, mustEndFirst = [] }) {
+  async perform({ node, service }, ctx, { run, stepsToAwait = [] }) {
     const host = await ctx.hosts.host(node)
     const { unit, label } = await getServiceUnitAndCopyFolder(ctx, node, service, run)
-    for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partIdForAttempt(part, attempt) })
+    for (const { part, attempt } of stepsToAwait) await endStep(host, { run, part: partIdForAttempt(part, attempt) })
     await runScriptOrThrow(host, `starting ${unit}`, startScript, {
       runAs: 'root',
       variables: { unit },
@@ -112,19 +112,19 @@ const stopAndCopyScript = readScript(import.meta, 'scripts/stop-and-copy.sh')
 
 function buildCopyScript(
   service: ServiceStoppedForBackup,
-  { unit, root, copy: folder }: ServiceUnitAndCopyFolder,
+  { unit, root, copyFolder }: ServiceUnitAndCopyFolder,
 ): string {
   const copyScript =
     service === 'zookeeper'
-      ? withVariables(zookeeperCopyScript, { root, keepIn: folder })
-      : buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keepFolder: folder })
-  const earlierCopies = `${root}/${stoppedCopyFolderPrefix}`
+      ? withVariables(zookeeperCopyScript, { root, keepIn: copyFolder })
+      : buildLogCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, localCopyFolder: copyFolder })
+  const copyPathPrefix = `${root}/${stoppedCopyFolderPrefix}`
   return withVariables(stopAndCopyScript, {
     service,
     unit,
     root,
-    folder,
-    earlierCopies,
+    folder: copyFolder,
+    earlierCopies: copyPathPrefix,
     copyScript,
     maxDowntimeSeconds,
     keepCopySeconds,

@@ -45,12 +45,12 @@ export async function decodeArchiveAndCheckTreeDigest(
     }
   }
   const archiveSummary = await decodeZookeeperArchive(keep(), { fuzzEnd })
-  const { exactAt, digest } = archiveSummary
-  if (exactAt === undefined || digest === 'none' || digest === 'matches') return archiveSummary
+  const { exactAt, digestVerdict } = archiveSummary
+  if (exactAt === undefined || digestVerdict === 'none' || digestVerdict === 'matches') return archiveSummary
   const isKept = sizeBytes <= maxKeptBytes
   const secondCopy = isKept ? Readable.from(keptChunks) : sizeBytes <= maxSecondCopyBytes && (await copyAgain?.())
   if (!secondCopy) {
-    if (digest === 'differs' && copyAgain)
+    if (digestVerdict === 'differs' && copyAgain)
       throw new TreeDigestMismatchError("its snapshot has another tree digest than the leader's")
     return archiveSummary
   }

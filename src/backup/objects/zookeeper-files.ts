@@ -71,8 +71,8 @@ function requireFirstLog(
  * hard-linked before the first byte, so the server's state from then on is newer than all of the snapshot.
  */
 function askOnFirstByte<T>(copyStream: AsyncIterable<Uint8Array>, fetchServerState: () => Promise<T>) {
-  const { promise: begun, resolve } = Promise.withResolvers<T>()
-  begun.catch(() => {}) // Avoids an unhandled rejection. Callers that await the promise still get the error.
+  const { promise: stateAtFirstByte, resolve } = Promise.withResolvers<T>()
+  stateAtFirstByte.catch(() => {}) // Avoids an unhandled rejection. Callers that await the promise still get the error.
   async function* bytes() {
     let wasQueried = false
     for await (const chunk of copyStream) {
@@ -81,7 +81,7 @@ function askOnFirstByte<T>(copyStream: AsyncIterable<Uint8Array>, fetchServerSta
       yield chunk
     }
   }
-  return { bytes: bytes(), begun }
+  return { bytes: bytes(), begun: stateAtFirstByte }
 }
 
 /**
@@ -164,18 +164,18 @@ function decodeCopy(
     return {
       kind: 'zookeeper-files' as const,
       from,
-      snapshotZxid: formatHex(summary.snapshotZxid),
+      snapshotZxid: formatHex(summary.snapshotStartZxid),
       exactAt: formatHex(exactAt),
       ...(await fetchServerFacts(exactAt, summary)),
       ...(summary.znodesInLogs !== undefined && { fuzzEnd: formatHex(0n), znodes: summary.znodesInLogs }),
       znodesInSnapshot: summary.znodesInSnapshot,
-      transactions: summary.records,
+      transactions: summary.transactionCount,
       notes: notes.map(formatZookeeperDamageNote),
-      largestZnode: largestZnodeToManifestField(summary.largest),
+      largestZnode: largestZnodeToManifestField(summary.largestZnode),
       ...marks,
     }
   })
-  return { from, plain: stream, content: result }
+  return { sourceNode: from, plain: stream, content: result }
 }
 
 const commitTimeoutMs = 10_000
@@ -184,18 +184,18 @@ const commitTimeoutMs = 10_000
  * Waits until the server reports `exactAt` in the same epoch, which proves that it was committed. The end of one
  * server's log may hold proposals that a new leader rolls back.
  */
-async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactAt: bigint): Promise<void> {
+async function waitUntilCommitted(ctx: ClusterContext, node: NodeName, exactZxid: bigint): Promise<void> {
   const deadlineMs = performance.now() + commitTimeoutMs
   for (;;) {
     const { zxid } = await fetchZookeeperState(ctx, node)
-    if (zxid >> 32n !== exactAt >> 32n) {
+    if (zxid >> 32n !== exactZxid >> 32n) {
       throw new OperationError(
-        `ZooKeeper had a new leader while ${node} was copied (epoch ${zxid >> 32n}, the copy is of ${exactAt >> 32n})`,
+        `ZooKeeper had a new leader while ${node} was copied (epoch ${zxid >> 32n}, the copy is of ${exactZxid >> 32n})`,
       )
     }
-    if (zxid >= exactAt) return
+    if (zxid >= exactZxid) return
     if (performance.now() > deadlineMs)
-      throw new OperationError(`${node} has ${formatHex(exactAt)} in its log but has applied only ${formatHex(zxid)}`)
+      throw new OperationError(`${node} has ${formatHex(exactZxid)} in its log but has applied only ${formatHex(zxid)}`)
     await wait(200)
   }
 }

@@ -15,13 +15,13 @@ import type { ObjectSourceOpener } from './object-source.ts'
 export const openZookeeperApiSource: ObjectSourceOpener = async (ctx, plannedObject, signal) => {
   const { from, marks } = await chooseZookeeperMemberToCopyFrom(ctx, plannedObject, signal)
   const { version } = await fetchZookeeperState(ctx, from)
-  const copy = await dumpAllZnodesThroughApi(work => withBatchClient(ctx, work, { masters: [from], signal }), signal, {
+  const dump = await dumpAllZnodesThroughApi(work => withBatchClient(ctx, work, { masters: [from], signal }), signal, {
     mayWatch: !/^3\.[0-5]\./.test(version ?? ''),
   })
-  const { claim, method, znodes, dataBytes, ephemerals, largest } = copy
+  const { claim, method, znodes, dataBytes, ephemerals, largest } = dump
   return {
-    from,
-    plain: copy.bytes(),
+    sourceNode: from,
+    plain: dump.bytes(),
     content: () => ({
       kind: 'zookeeper-znodes',
       from,
@@ -51,19 +51,19 @@ function consistencyFields(claim: CopyConsistency): { readonly claim: CopyConsis
       return {
         claim: 'except',
         zxid: formatHex(claim.zxid),
-        changed: claim.changed.length,
-        changedFirst: claim.changed.slice(0, maxListedChanges).map(znodeKeyToPath),
+        changed: claim.changedPaths.length,
+        changedFirst: claim.changedPaths.slice(0, maxListedChanges).map(znodeKeyToPath),
       }
     case 'fuzzy':
-      return { claim: 'fuzzy', first: formatHex(claim.first), last: formatHex(claim.last), changed: claim.changed }
+      return { claim: 'fuzzy', first: formatHex(claim.first), last: formatHex(claim.last), changed: claim.changedPaths }
   }
 }
 
 /** Any client may have chosen the path, so it is truncated and escaped. */
 export const largestZnodeToManifestField = ({
   key,
-  bytes,
+  dataBytes,
 }: LargestZnode): NonNullable<ObjectContentOfKind<'zookeeper-files'>['largestZnode']> => ({
   path: truncateMessage(znodeKeyToPath(key)),
-  bytes,
+  bytes: dataBytes,
 })

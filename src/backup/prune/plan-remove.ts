@@ -32,26 +32,26 @@ export async function planRemoveBackup(
 ): Promise<{ readonly plan: DcosPlan; readonly preview: string; readonly warning: string }> {
   const store = await ctx.store()
   const { cluster } = ctx.file
-  const backup = await resolveBackupName(ctx, backupName)
-  const manifestHash = await digestOf(ctx, backup)
-  const result = await readManifest(store, cluster.name, backup)
+  const resolvedName = await resolveBackupName(ctx, backupName)
+  const manifestHash = await digestOf(ctx, resolvedName)
+  const result = await readManifest(store, cluster.name, resolvedName)
   if ('manifest' in result && result.manifest.cluster.id !== cluster.id) {
     throw new DcosctlError('REFUSED', {
-      what: `${backup} was taken from another cluster (${result.manifest.cluster.id}).`,
+      what: `${resolvedName} was taken from another cluster (${result.manifest.cluster.id}).`,
       state: 'Nothing was removed.',
     })
   }
   const plan = buildRemoveBackupPlan({
     store: store.where,
     cluster,
-    backup,
+    backup: resolvedName,
     manifest: manifestHash,
     user: whoami().user,
     reason,
   })
-  if (!('manifest' in result)) return { plan, preview: `${backup} is damaged: ${result.problem}\n`, warning: '' }
+  if (!('manifest' in result)) return { plan, preview: `${resolvedName} is damaged: ${result.problem}\n`, warning: '' }
   const { assessed } = await (await getBackupCatalog(ctx)).all()
-  const entry = assessed.find(listedBackup => listedBackup.backup === backup)
+  const entry = assessed.find(listedBackup => listedBackup.backup === resolvedName)
   const impactWarnings = entry
     ? describeRemovalImpact(entry, assessed, ctx.file.checks.limits[backupShrinkCheckIdAndDefault.id], new Date())
     : []
@@ -66,7 +66,7 @@ export async function planRemoveBackup(
     .flatMap(wrapReportLine)
     .map(warningLine => `${warningLine}\n`)
     .join('')
-  return { plan, preview: `${entry ? formatBackupDetails(entry) : backup}\n`, warning }
+  return { plan, preview: `${entry ? formatBackupDetails(entry) : resolvedName}\n`, warning }
 }
 
 async function digestOf(ctx: ClusterContext, backup: string): Promise<string> {

@@ -29,7 +29,7 @@ export interface PrunePlan {
   readonly decisions: readonly RetentionDecision[]
   readonly takenAt: ReadonlyMap<string, Date>
   /** Backups to delete whose protection has expired by this host's clock, but perhaps not by the store's. */
-  readonly inDoubt: ReadonlySet<string>
+  readonly clockDependentBackups: ReadonlySet<string>
 }
 
 /**
@@ -54,9 +54,9 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
   const isPastGracePeriod = (writtenAt: Date) => now.getTime() - writtenAt.getTime() >= leftoverGraceSeconds * 1000
   const formatWriteAge = (writtenAt: Date) => formatAge(writtenAt, now, 1)
   const { decisions, areLocksHidden } = await respectObjectLocks(ctx, store, retentionResult.decisions)
-  const remove = decisions.filter(({ isKept }) => !isKept)
+  const toDelete = decisions.filter(({ isKept }) => !isKept)
   const keptByStoreTime = keptAtLastWrite(backupListing, rules, now)
-  const clockDependentBackups = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
+  const clockDependentBackups = toDelete.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
   const oldLeftovers = backupListing.leftovers.filter(({ lastWrite }) => isPastGracePeriod(lastWrite))
   const staleUploads = (await findUploadsOutsideIncompleteBackups(store, cluster, backupListing)).filter(({ since }) =>
     isPastGracePeriod(since),
@@ -67,15 +67,15 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
     store: store.where,
     rules: { keep, zone },
     leftoversAfterSeconds: leftoverGraceSeconds,
-    remove,
+    remove: toDelete,
     leftovers: oldLeftovers.map(({ backup, bytes, lastWrite }) => ({
-      backup,
-      what: `${formatBytes(bytes)}, last write ${formatWriteAge(lastWrite)} ago`,
+      backupName: backup,
+      description: `${formatBytes(bytes)}, last write ${formatWriteAge(lastWrite)} ago`,
     })),
     uploads: [...new Set(staleUploads.map(({ key }) => key))],
     notes: [
       ...omitFalse(
-        remove.length > 0 &&
+        toDelete.length > 0 &&
           retentionResult.reliedOn.length > 0 &&
           `Before anything is deleted, dcosctl reads back ${formatShortList(retentionResult.reliedOn.map(({ backup }) => backup))}`,
         clockDependentBackups.length > 0 &&
@@ -92,7 +92,7 @@ export async function planPrune(ctx: ClusterContext, now: Date): Promise<PrunePl
     ],
   })
   const takenAt = new Map(backupListing.assessed.map(assessedBackup => [assessedBackup.backup, assessedBackup.takenAt]))
-  return { plan, decisions, takenAt, inDoubt: new Set(clockDependentBackups) }
+  return { plan, decisions, takenAt, clockDependentBackups: new Set(clockDependentBackups) }
 }
 
 /**
@@ -133,7 +133,7 @@ function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): r
   // A flawed but restorable backup may be the best available until a newer good backup exists.
   const areFlawedSuperseded =
     newestGoodBackup &&
-    assessed.every(entry => !isFlawedButRestorable(entry) || compareBackupsOldestFirst(newestGoodBackup, entry) > 0)
+    assessed.every(backup => !isFlawedButRestorable(backup) || compareBackupsOldestFirst(newestGoodBackup, backup) > 0)
   return omitFalse(
     ...problemBackups.map(
       ({ backup, kind, why }) =>
@@ -153,18 +153,18 @@ function notesOnKept({ assessed, damaged, foreign, archived }: BackupListing): r
   )
 }
 
-export function formatPruneTable({ plan, decisions, takenAt, inDoubt }: PrunePlan, now: Date): string {
+export function formatPruneTable({ plan, decisions, takenAt, clockDependentBackups }: PrunePlan, now: Date): string {
   const rows = decisions.map(({ backup, isKept, because }) => [
     isKept ? 'keep' : 'delete',
     backup,
     formatAge(takenAt.get(backup) ?? now, now, 1),
-    inDoubt.has(backup) ? `${because}; only if the store's clock agrees` : because,
+    clockDependentBackups.has(backup) ? `${because}; only if the store's clock agrees` : because,
   ])
   const cleanupTitles = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
   const footerLines = [...cleanupTitles, ...plan.notes.map(parseStoredSuggestion)].flatMap(footerNote =>
     wrapReportLine(typeof footerNote === 'string' ? `${footerNote}.` : footerNote),
   )
-  const headline = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([keepOrDelete]) => keepOrDelete === 'delete').length} of ${rows.length} will be deleted.`
+  const headline = `${plan.title}: ${clockDependentBackups.size > 0 ? 'up to ' : ''}${rows.filter(([keepOrDelete]) => keepOrDelete === 'delete').length} of ${rows.length} will be deleted.`
   return [
     headline,
     ...(rows.length === 0 ? [] : ['', formatTable(['', 'backup', 'age', 'reason'], rows, [6, 23, 9], false)]),

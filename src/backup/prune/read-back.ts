@@ -48,8 +48,8 @@ export async function recheckReasonToKeepBackup(
   { backup, rules }: { readonly backup: string; readonly rules: RetentionRules },
   log: (logMessage: string) => void,
 ): Promise<string | undefined> {
-  const memory = getCache(ctx)
-  const { cache, readBacks } = memory
+  const pruneCache = getCache(ctx)
+  const { cache, readBacks } = pruneCache
   const listed = (await (await getBackupCatalog({ ...ctx, store: async () => store }, { cache })).all()).assessed
 
   const decideRetentionAt = (now: Date, isUnreadable: (readResult: ReadBack | undefined) => boolean) => {
@@ -62,26 +62,26 @@ export async function recheckReasonToKeepBackup(
     const unreadable = new Set(listed.flatMap(entry => (isUnreadable(readBacks.get(entry.backup)) ? entry.backup : [])))
     const { decisions, reliedOn } = decideRetention(reassessedBackups, getPruneRules(ctx, rules), now, unreadable)
     const decision = decisions.find(backupDecision => backupDecision.backup === backup)
-    const notCounted = reassessedBackups.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
-    return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : notCounted }
+    const problemReason = reassessedBackups.find(candidate => candidate.backup === backup)?.problem?.why ?? 'it is gone'
+    return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : problemReason }
   }
   const findReasonToKeep = async (now: Date): Promise<string | undefined> => {
     for (;;) {
       const { reason, reliedOn } = decideRetentionAt(now, readResult => readResult?.kind === 'unreadable')
-      const unreadEntry = reliedOn.find(reliedOnBackup => !readBacks.has(reliedOnBackup.backup))
-      if (reason !== undefined || !unreadEntry) return reason
-      log(`reading back ${unreadEntry.backup}`)
-      readBacks.set(unreadEntry.backup, await readBack(ctx, store, unreadEntry))
+      const unreadBackup = reliedOn.find(reliedOnBackup => !readBacks.has(reliedOnBackup.backup))
+      if (reason !== undefined || !unreadBackup) return reason
+      log(`reading back ${unreadBackup.backup}`)
+      readBacks.set(unreadBackup.backup, await readBack(ctx, store, unreadBackup))
     }
   }
 
-  const reason = await findReasonToKeep(new Date())
-  if (reason !== undefined) return reason
+  const keepReason = await findReasonToKeep(new Date())
+  if (keepReason !== undefined) return keepReason
   // This host's clock may be ahead of the store's. Reading the store's clock needs a write, so do it only if an earlier
   // time could keep the backup.
   if (decideRetentionAt(new Date(0), readResult => readResult?.kind !== 'intact').reason === undefined) return undefined
-  memory.storeTime ??= readStoreClock(store)
-  const storeClockReason = await findReasonToKeep((await memory.storeTime) ?? new Date())
+  pruneCache.storeTime ??= readStoreClock(store)
+  const storeClockReason = await findReasonToKeep((await pruneCache.storeTime) ?? new Date())
   return storeClockReason && `${storeClockReason}, by the store's clock`
 }
 
@@ -98,7 +98,7 @@ async function readBack(ctx: ClusterContext, store: Store, { backup, manifest }:
     await verifyBackupToRecordDamage(ctx, store, backup)
     return { kind: 'damaged', reason: formatShortList(damagedObjects.map(formatDamagedObject)) }
   } catch (error) {
-    if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.trouble)) throw error
+    if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.kind)) throw error
     return { kind: 'unreadable', reason: errorMessage(error) }
   }
 }

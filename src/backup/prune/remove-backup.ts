@@ -30,13 +30,13 @@ export const removeExpiredBackupHandler: ActionHandler<'remove-backup'> = {
   async perform({ backup, rules, store: storeLocation }, ctx, { log }) {
     const store = await openStoreNamedInPlan(ctx, storeLocation)
     const { cluster } = ctx.file
-    const result = await readManifest(store, cluster.name, backup)
-    if ('manifest' in result) {
-      if (result.manifest.cluster.id !== cluster.id)
-        throw new OperationError(`${backup} is not deleted: it belongs to cluster ${result.manifest.cluster.id}`)
+    const readResult = await readManifest(store, cluster.name, backup)
+    if ('manifest' in readResult) {
+      if (readResult.manifest.cluster.id !== cluster.id)
+        throw new OperationError(`${backup} is not deleted: it belongs to cluster ${readResult.manifest.cluster.id}`)
       const reasonToKeep = await recheckReasonToKeepBackup(ctx, store, { backup, rules }, log)
       if (reasonToKeep !== undefined) return `not deleted after all: ${reasonToKeep}`
-    } else if (!result.missing) throw new OperationError(`${backup} is not deleted: ${result.problem}`)
+    } else if (!readResult.missing) throw new OperationError(`${backup} is not deleted: ${readResult.problem}`)
     // If the manifest is already gone, an earlier removal, here or on another host, was left unfinished.
     const removal = await removeBackupUnlessLocked(store, cluster, backup)
     return removal.kind === 'locked' ? removal.reason : `${removal.objects} objects, ${formatBytes(removal.bytes)}`
@@ -93,8 +93,8 @@ type Removal =
 async function removeBackupUnlessLocked(store: Store, cluster: ClusterNameAndId, backup: string): Promise<Removal> {
   const objects = await Array.fromAsync(store.list(getBackupFolder(cluster, backup)))
   const objectKeys = objects.map(({ key }) => key)
-  const reason = await findObjectLockReason(store, objectKeys)
-  if (reason !== undefined) return { kind: 'locked', reason }
+  const lockReason = await findObjectLockReason(store, objectKeys)
+  if (lockReason !== undefined) return { kind: 'locked', reason: lockReason }
   await deleteBackup(store, cluster, backup)
   return { kind: 'removed', objects: objectKeys.length, bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0) }
 }

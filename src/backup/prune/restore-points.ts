@@ -70,8 +70,8 @@ function beforeLosses(
     const restorePoints = countKinds.flatMap(figure => {
       const last = backupsByCountKind[figure].slice(-1).map(({ manifest }) => manifest)
       const isLoss = findBackupShrinkage(laterBackup.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
-      const reason = `the last before ${laterBackup.backup}, which is much smaller`
-      return isLoss ? { reason, candidates: backupsByCountKind[figure].toReversed() } : []
+      const keepReason = `the last before ${laterBackup.backup}, which is much smaller`
+      return isLoss ? { reason: keepReason, candidates: backupsByCountKind[figure].toReversed() } : []
     })
     for (const countKind of countKinds) backupsByCountKind[countKind].push(laterBackup)
     return restorePoints
@@ -96,7 +96,7 @@ interface UpgradeRestorePoint extends ProtectedRestorePoint {
    * The first later backup that shows the upgrade to be over. The retention period counts from that backup, so it must
    * be kept just as long.
    */
-  readonly settledBy: string | undefined
+  readonly postUpgradeBackup: string | undefined
 }
 
 /**
@@ -107,25 +107,25 @@ export function findUpgradeRestorePoints(
   backups: readonly AssessedBackup[],
   now: Date,
 ): readonly UpgradeRestorePoint[] {
-  const signed = backups.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
-  return [...new Set([...signed.filter(isMarked), ...lastOfTheirVersion(signed)])].flatMap(preUpgrade => {
+  const trusted = backups.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
+  return [...new Set([...trusted.filter(isMarked), ...lastOfTheirVersion(trusted)])].flatMap(preUpgrade => {
     // An ensemble's backups don't record the version of each member.
     const lacksVersions = versionsOf(preUpgrade) === ''
     const showsEnd = lacksVersions ? isComplete : showsOneVersion
     const upgradeEndText = lacksVersions ? 'the next complete backup' : 'all masters run one version'
-    const postUpgrade = signed.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && showsEnd(backup))
+    const postUpgrade = trusted.find(backup => compareBackupsOldestFirst(backup, preUpgrade) > 0 && showsEnd(backup))
     const keepUntil = postUpgrade && new Date(postUpgrade.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
     if (keepUntil && keepUntil <= now) return []
-    const end = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${upgradeEndText}`
-    const rollbackCandidates = signed.filter(
+    const untilText = keepUntil?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after ${upgradeEndText}`
+    const rollbackCandidates = trusted.filter(
       backup =>
         !backup.problem &&
         compareBackupsOldestFirst(backup, preUpgrade) <= 0 &&
         versionsOf(backup) === versionsOf(preUpgrade) &&
         mayBeRestorable(backup, 'zookeeper'),
     )
-    const reason = `the way back from an upgrade: kept until ${end}`
-    return { reason, candidates: rollbackCandidates.toReversed(), settledBy: postUpgrade?.backup }
+    const reason = `the way back from an upgrade: kept until ${untilText}`
+    return { reason, candidates: rollbackCandidates.toReversed(), postUpgradeBackup: postUpgrade?.backup }
   })
 }
 

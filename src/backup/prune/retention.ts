@@ -24,7 +24,7 @@ export function decideRetention(
   backups: readonly AssessedBackup[],
   rules: PruneRules,
   now: Date,
-  unreadable: ReadonlySet<string> = new Set(),
+  unreadableNames: ReadonlySet<string> = new Set(),
 ): RetentionResult {
   const sortedBackups = backups.toSorted(compareBackupsOldestFirst)
   const goodBackups = sortedBackups.filter(({ problem }) => !problem)
@@ -38,15 +38,15 @@ export function decideRetention(
     return isNewlyKept
   }
   const keepRestorePoint = ({ reason, candidates }: ProtectedRestorePoint): boolean => {
-    const holders = selectCandidatesToKeep(candidates, unreadable)
-    for (const holder of holders) if (!holder.hasArchivedObjects && !unreadable.has(holder.backup)) reliedOn.add(holder)
+    const holders = selectCandidatesToKeep(candidates, unreadableNames)
+    for (const kept of holders) if (!kept.hasArchivedObjects && !unreadableNames.has(kept.backup)) reliedOn.add(kept)
     const getKeepReason = (index: number) => (index === 0 ? reason : `${holders[index - 1]?.backup} can't be read back`)
     return holders.map(({ backup }, index) => keep(backup, getKeepReason(index))).includes(true)
   }
 
-  for (const { settledBy, ...restorePoint } of findUpgradeRestorePoints(sortedBackups, now))
-    if (keepRestorePoint(restorePoint) && settledBy !== undefined)
-      keep(settledBy, `the first after an upgrade: kept as long as ${restorePoint.candidates[0]?.backup}`)
+  for (const { postUpgradeBackup, ...restorePoint } of findUpgradeRestorePoints(sortedBackups, now))
+    if (keepRestorePoint(restorePoint) && postUpgradeBackup !== undefined)
+      keep(postUpgradeBackup, `the first after an upgrade: kept as long as ${restorePoint.candidates[0]?.backup}`)
   for (const { backup, restoredAt } of goodBackups) {
     const expiry = restoredAt && new Date(restoredAt.getTime() + daysKeptAfterRestore * 86_400_000)
     if (expiry && expiry > now) keep(backup, `a restore has read it: kept until ${expiry.toISOString().slice(0, 10)}`)
@@ -91,7 +91,7 @@ export function applyRetention(
   const newestFirst = backups.toSorted(compareBackupsOldestFirst).toReversed()
   const ruleEvaluators = [
     keepLastRule(keep.last),
-    ...periods(zone).map(({ name, of }) => keepPerPeriodRule(name, keep[name], of)),
+    ...periods(zone).map(({ ruleName, getPeriod }) => keepPerPeriodRule(ruleName, keep[ruleName], getPeriod)),
   ]
   return newestFirst
     .map(({ backup, takenAt }, index) => {
@@ -133,10 +133,10 @@ function keepPerPeriodRule(name: string, wanted: number, getPeriod: (takenAt: Da
 function periods(timeZone: string) {
   const formatDay = dayIn(timeZone)
   return [
-    { name: 'daily', of: formatDay },
-    { name: 'weekly', of: (takenAt: Date) => weekOf(formatDay(takenAt)) },
-    { name: 'monthly', of: (takenAt: Date) => formatDay(takenAt).slice(0, 7) },
-    { name: 'yearly', of: (takenAt: Date) => formatDay(takenAt).slice(0, 4) },
+    { ruleName: 'daily', getPeriod: formatDay },
+    { ruleName: 'weekly', getPeriod: (takenAt: Date) => weekOf(formatDay(takenAt)) },
+    { ruleName: 'monthly', getPeriod: (takenAt: Date) => formatDay(takenAt).slice(0, 7) },
+    { ruleName: 'yearly', getPeriod: (takenAt: Date) => formatDay(takenAt).slice(0, 4) },
   ] as const
 }
 

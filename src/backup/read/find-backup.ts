@@ -33,14 +33,14 @@ export async function resolveBackupName(
 export async function passOverEmptyBackups(ctx: BackupStoreContext, backupName: string): Promise<string> {
   if (backupName !== 'latest') return backupName
   let newestName: string | undefined
-  for await (const entry of (await getBackupCatalog(ctx)).newestFirst()) {
-    newestName ??= entry.backup
-    if (entry.kind === 'whole' && isBackupOfEmptyTree(entry.manifest)) continue
-    if (entry.backup !== newestName)
+  for await (const catalogEntry of (await getBackupCatalog(ctx)).newestFirst()) {
+    newestName ??= catalogEntry.backup
+    if (catalogEntry.kind === 'whole' && isBackupOfEmptyTree(catalogEntry.manifest)) continue
+    if (catalogEntry.backup !== newestName)
       writeStderr(
-        `${wrapReportLine(`Using ${entry.backup}: the newest backup, ${newestName}, ${emptyTreeText}.`).join('\n')}\n`,
+        `${wrapReportLine(`Using ${catalogEntry.backup}: the newest backup, ${newestName}, ${emptyTreeText}.`).join('\n')}\n`,
       )
-    return entry.backup
+    return catalogEntry.backup
   }
   return backupName
 }

@@ -34,9 +34,9 @@ export async function findStoreThatHasBackup(
   if (store !== undefined || listCopyStoreNames(ctx).length === 0) return { backup, store }
   const copy = backup === 'latest' ? await findLatest(ctx) : await findNamed(ctx, backup)
   if (!copy) return { backup, store }
-  const reason = copy.mainError === undefined ? 'lacks it' : `can't be read (${errorMessage(copy.mainError)})`
+  const reason = copy.mainStoreError === undefined ? 'lacks it' : `can't be read (${errorMessage(copy.mainStoreError)})`
   printNote(`Using ${copy.backup} from store ${copy.store}, as with --store ${copy.store}: ${mainStoreName} ${reason}.`)
-  return { backup: copy.backup, store: copy.store, isMainDown: copy.mainError !== undefined }
+  return { backup: copy.backup, store: copy.store, isMainDown: copy.mainStoreError !== undefined }
 }
 
 const printNote = (text: string): void => writeStderr(`${wrapReportLine(text).join('\n')}\n`)
@@ -44,28 +44,28 @@ const printNote = (text: string): void => writeStderr(`${wrapReportLine(text).jo
 interface Elsewhere {
   readonly backup: string
   readonly store: string
-  readonly mainError: unknown
+  readonly mainStoreError: unknown
 }
 
 async function findLatest(ctx: BackupStoreContext): Promise<Elsewhere | undefined> {
   const [mainResult, ...newestPerCopyStore] = await Promise.all([
     attempt(getBackupCatalog(ctx).then(async catalog => ({ catalog, newest: await findNewestCatalogEntry(catalog) }))),
-    ...listCopyStoreNames(ctx).map(async store => {
+    ...listCopyStoreNames(ctx).map(async storeName => {
       const { value, error } = await attempt(
-        getBackupCatalog(getContextForStore(ctx, store)).then(findNewestGoodBackup),
+        getBackupCatalog(getContextForStore(ctx, storeName)).then(findNewestGoodBackup),
       )
       if (!value)
-        printNote(`Warning: store ${store} may have a newer backup, but can't be read: ${errorMessage(error)}.`)
-      return value?.newest ? [{ store, backup: value.newest.backup, takenAt: value.newest.takenAt }] : []
+        printNote(`Warning: store ${storeName} may have a newer backup, but can't be read: ${errorMessage(error)}.`)
+      return value?.newest ? [{ store: storeName, backup: value.newest.backup, takenAt: value.newest.takenAt }] : []
     }),
   ])
-  const isLacked = async (entry: DatedBackup) =>
+  const isMissingInMain = async (copyBackup: DatedBackup) =>
     !mainResult.value ||
-    ((!mainResult.value.newest || compareBackupsOldestFirst(entry, mainResult.value.newest) > 0) &&
-      !(await mainResult.value.catalog.get(entry.backup)) &&
-      !(await isRemovedFromMain(ctx, entry.backup)))
-  for (const entry of newestPerCopyStore.flat().toSorted((a, b) => compareBackupsOldestFirst(b, a)))
-    if (await isLacked(entry)) return { ...entry, mainError: mainResult.error }
+    ((!mainResult.value.newest || compareBackupsOldestFirst(copyBackup, mainResult.value.newest) > 0) &&
+      !(await mainResult.value.catalog.get(copyBackup.backup)) &&
+      !(await isRemovedFromMain(ctx, copyBackup.backup)))
+  for (const copyBackup of newestPerCopyStore.flat().toSorted((a, b) => compareBackupsOldestFirst(b, a)))
+    if (await isMissingInMain(copyBackup)) return { ...copyBackup, mainStoreError: mainResult.error }
   return undefined
 }
 
@@ -75,8 +75,8 @@ async function findNamed(ctx: BackupStoreContext, backup: string): Promise<Elsew
   const isIn = async (name: string) => storeHasObject(await getContextForStore(ctx, name).store(), manifestKey)
   const mainResult = await attempt(isIn(mainStoreName).then(isInMain => isInMain || isRemovedFromMain(ctx, backup)))
   if (mainResult.value) return undefined
-  for (const store of listCopyStoreNames(ctx))
-    if ((await attempt(isIn(store))).value) return { backup, store, mainError: mainResult.error }
+  for (const storeName of listCopyStoreNames(ctx))
+    if ((await attempt(isIn(storeName))).value) return { backup, store: storeName, mainStoreError: mainResult.error }
   return undefined
 }
 

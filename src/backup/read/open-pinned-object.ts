@@ -23,25 +23,25 @@ export interface OpenedBackupObject {
  */
 export async function openBackupObjectPinnedByDigest(
   ctx: ClusterContext,
-  source: PinnedBackupObject,
+  pinned: PinnedBackupObject,
 ): Promise<OpenedBackupObject> {
-  const sourceClusterCtx = source.cluster === undefined ? ctx : getContextForOtherCluster(ctx, source.cluster)
-  const store = await openStoreNamedInPlan(sourceClusterCtx, source.store)
-  const cluster = source.cluster ?? ctx.file.cluster.name
-  const manifestResult = await readManifest(store, cluster, source.backup)
+  const sourceClusterCtx = pinned.cluster === undefined ? ctx : getContextForOtherCluster(ctx, pinned.cluster)
+  const store = await openStoreNamedInPlan(sourceClusterCtx, pinned.store)
+  const clusterName = pinned.cluster ?? ctx.file.cluster.name
+  const manifestResult = await readManifest(store, clusterName, pinned.backup)
   if (!('manifest' in manifestResult))
-    throw new OperationError(`${source.backup} can't be read from ${store.where}: ${manifestResult.problem}`)
-  if (source.manifest !== undefined && manifestDigest(manifestResult.manifest) !== source.manifest)
-    throw new OperationError(`${source.backup} no longer has the manifest of the plan (SHA-256 ${source.manifest})`)
-  const object = manifestResult.manifest.objects.find(({ name }) => name === source.object)
-  if (object?.sha256 !== source.sha256)
+    throw new OperationError(`${pinned.backup} can't be read from ${store.where}: ${manifestResult.problem}`)
+  if (pinned.manifest !== undefined && manifestDigest(manifestResult.manifest) !== pinned.manifest)
+    throw new OperationError(`${pinned.backup} no longer has the manifest of the plan (SHA-256 ${pinned.manifest})`)
+  const object = manifestResult.manifest.objects.find(({ name }) => name === pinned.object)
+  if (object?.sha256 !== pinned.sha256)
     throw new OperationError(
-      `${source.backup} no longer has the ${source.object} of the plan (SHA-256 ${source.sha256})`,
+      `${pinned.backup} no longer has the ${pinned.object} of the plan (SHA-256 ${pinned.sha256})`,
     )
-  const decrypt = source.identity === null ? undefined : await loadAgeDecrypter(source.identity)
+  const decrypt = pinned.identity === null ? undefined : await loadAgeDecrypter(pinned.identity)
   return {
     manifest: manifestResult.manifest,
     object,
-    plain: () => readBackupObject({ store, cluster, backup: source.backup }, object, decrypt),
+    plain: () => readBackupObject({ store, cluster: clusterName, backup: pinned.backup }, object, decrypt),
   }
 }

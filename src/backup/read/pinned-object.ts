@@ -66,12 +66,12 @@ export function pinBackupObjectByName(
 }
 
 const sourceOf = (
-  store: string,
+  storeLocation: string,
   manifest: Manifest,
   object: BackupObject,
   pinOptions: PinOptions,
 ): PinnedBackupObject => ({
-  store,
+  store: storeLocation,
   ...(pinOptions.otherCluster !== undefined && { cluster: pinOptions.otherCluster }),
   backup: manifest.backup,
   object: object.name,

@@ -57,14 +57,14 @@ export const backupAssessmentToJson = ({ problem, damaged, restores, takenAt, mi
 /** Returns lines about damage and wrong clocks. Signatures are reported separately. */
 function formatProblems(entry: AssessedBackup): readonly string[] {
   const { backup, problem, misdated, finished } = entry
-  const lines = [
+  const problemLines = [
     ...(problem?.kind === 'damaged' ? [`Damaged: ${backup}: ${problem.why}`] : []),
     ...(misdated
       ? [`Wrongly dated: ${backup}: a clock was wrong. The store received it at ${finished.slice(0, 16)}Z`]
       : []),
   ]
   const stillRestores = isFlawedButRestorable(entry) ? '. It can be restored, but does not count as a good backup.' : ''
-  return lines.map((line, index) => (index === lines.length - 1 ? line + stillRestores : line))
+  return problemLines.map((line, index) => (index === problemLines.length - 1 ? line + stillRestores : line))
 }
 
 /**
@@ -81,8 +81,8 @@ const maxNamed = 3
 
 /** Returns one line per restore limitation, with the backups that it affects. */
 function limitLines(backups: readonly AssessedBackup[]): readonly string[] {
-  const limitNotes = backups.flatMap((backup, row) =>
-    explainRestoresColumn(backup).map(reason => ({ reason, row, name: backup.backup })),
+  const limitNotes = backups.flatMap((backup, rowIndex) =>
+    explainRestoresColumn(backup).map(reason => ({ reason, row: rowIndex, name: backup.backup })),
   )
   return [...Map.groupBy(limitNotes, ({ reason }) => reason)].map(([limitReason, sameReasonNotes]) => {
     const backupNames = sameReasonNotes.map(({ name }) => name)
@@ -96,15 +96,15 @@ export function formatBackupTable(
   { assessed, archived, damaged, foreign, leftovers }: BackupListing,
   now: Date,
 ): string {
-  const rows = assessed.map(candidate => [
-    candidate.backup,
-    formatAge(candidate.finished, now, 1),
-    formatBytes(bytesOf(candidate.manifest)),
-    formatRestoresColumn(candidate),
+  const rows = assessed.map(backup => [
+    backup.backup,
+    formatAge(backup.finished, now, 1),
+    formatBytes(bytesOf(backup.manifest)),
+    formatRestoresColumn(backup),
     [
-      candidate.lost.length > 0 ? 'DAMAGED' : (latestVerification(candidate) ?? levelOf(candidate.manifest)),
-      candidate.manifest.encryption === 'none' ? 'not encrypted' : 'encrypted',
-      ...(candidate.hasArchivedObjects ? ['archived'] : []),
+      backup.lost.length > 0 ? 'DAMAGED' : (latestVerification(backup) ?? levelOf(backup.manifest)),
+      backup.manifest.encryption === 'none' ? 'not encrypted' : 'encrypted',
+      ...(backup.hasArchivedObjects ? ['archived'] : []),
     ].join(', '),
   ])
   const tableText =

@@ -31,7 +31,7 @@ export const restoreTargetLabels: { readonly [W in RestoreKind]: string } = {
 /** Returns one sentence for each reason why something can't be restored, or only under a condition. */
 export function describeWhatCannotBeRestored(verdicts: RestoreVerdicts): readonly string[] {
   const targetLimitations = verdicts.flatMap(verdict =>
-    limitsOf(verdict).map(limit => ({ limit, name: restoreTargetLabels[verdict.what] })),
+    limitsOf(verdict).map(limitText => ({ limit: limitText, name: restoreTargetLabels[verdict.what] })),
   )
   return [...Map.groupBy(targetLimitations, ({ limit }) => limit)].map(
     ([limit, group]) => `${capitalize(formatFullList(group.map(({ name }) => name)))} ${toPrintableLine(limit)}.`,
@@ -57,13 +57,13 @@ function limitOf(verdict: RestoreVerdict): readonly string[] {
 }
 
 export function describeRestorability({ restores, problem }: BackupAssessment): readonly string[] {
-  const limits = describeWhatCannotBeRestored(restores)
-  if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limits
+  const limitTexts = describeWhatCannotBeRestored(restores)
+  if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limitTexts
   if (problem?.kind === 'untrusted')
-    return [...limits, 'A restore refuses it until it has a signature that you trust, or you accept the risk.']
-  return limits.length === 0
+    return [...limitTexts, 'A restore refuses it until it has a signature that you trust, or you accept the risk.']
+  return limitTexts.length === 0
     ? ['Everything in it can be restored now.']
-    : [...limits, 'Everything else in it can be restored.']
+    : [...limitTexts, 'Everything else in it can be restored.']
 }
 
 /**

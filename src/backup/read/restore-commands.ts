@@ -6,29 +6,29 @@ import { type BackupObject, getPlainObjectName, type Manifest } from '../../stor
 import { getClusterKindOfBackup } from '../../store/restorable.ts'
 
 interface RestoreCommand {
-  readonly kinds: readonly BackupObject['content']['kind'][]
+  readonly objectKinds: readonly BackupObject['content']['kind'][]
   /** Words in capitals are for the operator to fill in. */
-  readonly words: string
+  readonly commandText: string
   readonly needs?: ClusterFeature
 }
 
 const listCommands = (backupName: string): readonly RestoreCommand[] => [
-  { kinds: ['zookeeper-files'], words: `restore ${backupName} --only zookeeper` },
-  { kinds: ['zookeeper-znodes'], words: `restore ${backupName} --only path:/ZNODE` },
-  { kinds: ['replicated-logs'], words: `restore ${backupName} --only replicated-log` },
-  { kinds: ['marathon-groups'], words: `restore ${backupName} --only marathon` },
-  { kinds: ['metronome-jobs'], words: `restore ${backupName} --only metronome` },
-  { kinds: ['etcd'], words: `restore ${backupName} --only etcd` },
-  { kinds: ['iam-database'], words: `restore ${backupName} --only iam` },
-  { kinds: ['node-files'], words: `recover ${backupName}`, needs: 'dcos' },
-  { kinds: ['cluster-file', 'known-hosts'], words: 'init --from STORE' },
-  { kinds: ['bootstrap-genconf'], words: `backup extract ${backupName} genconf --to FOLDER` },
+  { objectKinds: ['zookeeper-files'], commandText: `restore ${backupName} --only zookeeper` },
+  { objectKinds: ['zookeeper-znodes'], commandText: `restore ${backupName} --only path:/ZNODE` },
+  { objectKinds: ['replicated-logs'], commandText: `restore ${backupName} --only replicated-log` },
+  { objectKinds: ['marathon-groups'], commandText: `restore ${backupName} --only marathon` },
+  { objectKinds: ['metronome-jobs'], commandText: `restore ${backupName} --only metronome` },
+  { objectKinds: ['etcd'], commandText: `restore ${backupName} --only etcd` },
+  { objectKinds: ['iam-database'], commandText: `restore ${backupName} --only iam` },
+  { objectKinds: ['node-files'], commandText: `recover ${backupName}`, needs: 'dcos' },
+  { objectKinds: ['cluster-file', 'known-hosts'], commandText: 'init --from STORE' },
+  { objectKinds: ['bootstrap-genconf'], commandText: `backup extract ${backupName} genconf --to FOLDER` },
 ]
 
 export function getRestoreCommand(manifest: Manifest, { content }: BackupObject): string {
   const supportedCommands = keepItemsSupportedByCluster(getClusterKindOfBackup(manifest), listCommands(manifest.backup))
-  const matchingCommand = supportedCommands.find(({ kinds }) => kinds.includes(content.kind))
-  return `dcosctl ${matchingCommand?.words ?? `backup extract ${manifest.backup} --to FOLDER`}`
+  const matchingCommand = supportedCommands.find(({ objectKinds }) => objectKinds.includes(content.kind))
+  return `dcosctl ${matchingCommand?.commandText ?? `backup extract ${manifest.backup} --to FOLDER`}`
 }
 
 /** Returns each command, and below it the objects that it is for. */

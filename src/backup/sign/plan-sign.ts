@@ -43,7 +43,7 @@ export async function planSignBackup(
   if (signatureStatus.by === 'trusted') return undefined
   await ensureSigningKey(ctx, notify)
   const line = createProgressLine(process.stderr)
-  const request = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: true } as const
+  const request = { level: 'decoded', identity, drillNode: undefined, zookeeperHome: undefined, record: true } as const
   const verification = await verifyAndRecordBackup(ctx, store, backup, request, line.show).finally(() => line.close())
   const error = backupDamageError(store.where, [verification])
   if (error) throw error
@@ -85,7 +85,7 @@ export async function planSignAllBackups(
       const verifyRequest = {
         level: 'decoded',
         identity,
-        drillOn: undefined,
+        drillNode: undefined,
         zookeeperHome: undefined,
         record: false,
       } as const
@@ -147,8 +147,8 @@ async function differences(baselineSide: LoadedDiffSide, candidate: LoadedDiffSi
   const changes = diffResources(baselineSide.resources, candidate.resources).filter(({ kind }) => kind !== 'Versions')
   const lines = [...formatResourceChanges(changes, Number.POSITIVE_INFINITY)]
   if (!baselineSide.zookeeper || !candidate.zookeeper) return lines
-  const diff = diffDataTrees(baselineSide.zookeeper.state, candidate.zookeeper.state, subtreeMatcher(usersPath))
-  for await (const { path, change } of diff)
+  const userDiffs = diffDataTrees(baselineSide.zookeeper.state, candidate.zookeeper.state, subtreeMatcher(usersPath))
+  for await (const { path, change } of userDiffs)
     if (change !== 'stat') lines.push(`User ${path.slice(usersPath.length + 1)}: ${change}`)
   return lines
 }

@@ -35,8 +35,8 @@ export function listAgentsInReplicatedLog(
 export const listAgentsInRegistry = (objectName: string, body: unknown): RegistryAgentList =>
   agentsOf(objectName, parseRegistry(body))
 
-const agentsOf = (object: string, registry: RegistrySummary): RegistryAgentList => ({
-  object,
+const agentsOf = (objectName: string, registry: RegistrySummary): RegistryAgentList => ({
+  object: objectName,
   registry,
   agents: new Map(registry.agents.map(({ id, hostname }) => [id, hostname])),
 })
@@ -45,8 +45,8 @@ const agentsOf = (object: string, registry: RegistrySummary): RegistryAgentList 
  * Describes what the log lacks compared with the leader, apart from agents, which come and go. Needed for backups by
  * releases that did not compare the two while copying the log.
  */
-export const describeStaleRegistrySettingsInLog = (log: RegistryAgentList, leader: RegistryAgentList): string[] =>
-  formatRegistryDiff(diffRegistries(registryWithoutAgents(log.registry), registryWithoutAgents(leader.registry)))
+export const describeStaleRegistrySettingsInLog = (logAgents: RegistryAgentList, leader: RegistryAgentList): string[] =>
+  formatRegistryDiff(diffRegistries(registryWithoutAgents(logAgents.registry), registryWithoutAgents(leader.registry)))
 
 /**
  * Compares the agents in two copies. Some may come and go in between, but copies with no agent in common are an error:

@@ -20,7 +20,7 @@ import {
 import { type ReplayedZookeeperFiles, replayZookeeperApiCopy, replayZookeeperBackup } from './open-zookeeper.ts'
 
 export interface DeepVerificationFindings {
-  readonly zookeeper: (ReplayedZookeeperFiles & { readonly object: string }) | undefined
+  readonly zookeeperReplay: (ReplayedZookeeperFiles & { readonly object: string }) | undefined
   /** Sentences about what is unusual but not wrong. */
   readonly remarks: readonly string[]
   /** Objects that can be decoded but contradict each other. */
@@ -29,7 +29,7 @@ export interface DeepVerificationFindings {
    * For each replicated log object, what it lacks compared with the leader's registry. Set only if the manifest is too
    * old to record that.
    */
-  readonly staleEntries: ReadonlyMap<string, string[]>
+  readonly staleEntriesByObject: ReadonlyMap<string, string[]>
 }
 
 export interface BackupContentVerifier {
@@ -44,7 +44,7 @@ export interface BackupContentVerifier {
  * @param clusterId undefined for an ensemble, whose data holds no cluster id
  */
 export function createBackupContentVerifier(folder: string, clusterId: string | undefined): BackupContentVerifier {
-  let zookeeper: DeepVerificationFindings['zookeeper']
+  let zookeeperReplay: DeepVerificationFindings['zookeeperReplay']
   const agentListsFromLogs: RegistryAgentList[] = []
   let registryAgents: RegistryAgentList | undefined
   const comparedLogNames = new Set<string>()
@@ -55,11 +55,11 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
     switch (content.kind) {
       case 'zookeeper-files': {
         const replayResult = await replayZookeeperBackup(plainStream, folder, content, clusterId)
-        zookeeper = { ...replayResult, object: name }
+        zookeeperReplay = { ...replayResult, object: name }
         return
       }
       case 'zookeeper-znodes':
-        zookeeper = { ...(await replayZookeeperApiCopy(plainStream, folder, content, clusterId)), object: name }
+        zookeeperReplay = { ...(await replayZookeeperApiCopy(plainStream, folder, content, clusterId)), object: name }
         if (content.claim !== 'exact') remarks.push(`${name} ${inexactApiCopyText}.`)
         return
       case 'replicated-logs': {
@@ -97,10 +97,10 @@ export function createBackupContentVerifier(folder: string, clusterId: string | 
       const agentComparisons = leader ? agentListsFromLogs.map(log => compareAgentsInLogAndRegistry(log, leader)) : []
       const uncomparedLogs = leader ? agentListsFromLogs.filter(({ object }) => !comparedLogNames.has(object)) : []
       return {
-        zookeeper,
+        zookeeperReplay,
         remarks: [...remarks, ...agentComparisons.flatMap(({ remark }) => remark ?? [])],
         findings: agentComparisons.flatMap(({ finding }) => finding ?? []),
-        staleEntries: new Map(
+        staleEntriesByObject: new Map(
           leader ? uncomparedLogs.map(log => [log.object, describeStaleRegistrySettingsInLog(log, leader)]) : [],
         ),
       }

@@ -74,21 +74,21 @@ export async function prepareTrialRestoreOnMaster(
   await assertEnoughDiskAndMemory(host, files)
   const user = memberInstall?.user ?? (await unprivilegedUser(host, getZookeeperServerSettings(ctx, node)))
   const drillId = randomBytes(4).toString('hex')
-  const name = { run: `verify-${drillId}`, part: 'drill' }
+  const timerId = { run: `verify-${drillId}`, part: 'drill' }
   const unit = `dcosctl-drill-${drillId}`
-  const seconds = 1800 + Math.ceil(files.bytes / 100_000)
+  const maxSeconds = 1800 + Math.ceil(files.bytes / 100_000)
   const folder = (await runStep(host, folderScript, { runAs: { user } })).trim()
   if (!/^\/var\/tmp\/dcosctl-drill\.\w+$/.test(folder))
     throw new OperationError(`${host.name} made no folder for the drill`)
   const stopAndCleanUp = async () => void (await runStep(host, stopScript, { variables: { unit, folder, user } }))
   const close = async () => {
     await stopAndCleanUp()
-    await disarmRestartTimer(host, name)
-    await runStep(host, 'rm -rf -- "$folder"', { variables: { folder: `${dcosctlDataDirOnNode}/${name.run}` } })
+    await disarmRestartTimer(host, timerId)
+    await runStep(host, 'rm -rf -- "$folder"', { variables: { folder: `${dcosctlDataDirOnNode}/${timerId.run}` } })
   }
   try {
-    const script = withVariables(stopScript, { unit, folder, user })
-    await armRestartTimer(host, { ...name, script, seconds: seconds + 60 })
+    const cleanupScript = withVariables(stopScript, { unit, folder, user })
+    await armRestartTimer(host, { ...timerId, script: cleanupScript, delaySeconds: maxSeconds + 60 })
     const uploadTarget = { host: async () => host, runAs: { user } }
     for (const file of files.names)
       await uploadInChunks([{ ...uploadTarget, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
@@ -98,7 +98,7 @@ export async function prepareTrialRestoreOnMaster(
   }
   return {
     label: `on ${host.name}`,
-    start: serverOptions => startOn(host, { ...zookeeperInstall, ...serverOptions, folder, unit, user, seconds }),
+    start: serverOptions => startOn(host, { ...zookeeperInstall, ...serverOptions, folder, unit, user, maxSeconds }),
     close,
   }
 }
@@ -113,15 +113,15 @@ async function serverOfMember(
 ): Promise<(ZookeeperInstall & { readonly user: string }) | undefined> {
   const serverProcess = await getClusterKindAdapter(ctx).findZookeeperProcess(ctx, node)
   if (!serverProcess) return undefined
-  const { command, folder, user } = serverProcess
-  const [java = 'java'] = command
+  const { argv, cwd, user } = serverProcess
+  const [javaPath = 'java'] = argv
   // Keep only the jars. The class path's folders hold the logger's settings, which would write into the real server's
   // log.
   const classPath = listClassPath(serverProcess)
     .filter(classPathEntry => /(\.jar|\*)$/.test(classPathEntry))
-    .map(jarPath => resolve(folder, jarPath))
+    .map(jarPath => resolve(cwd, jarPath))
     .join(':')
-  return classPath ? { java, classPath, user: user === 'root' ? 'nobody' : user } : undefined
+  return classPath ? { javaPath, classPath, user: user === 'root' ? 'nobody' : user } : undefined
 }
 
 async function findServerOn(host: Host, zookeeperHome: string | undefined): Promise<ZookeeperInstall> {
@@ -179,16 +179,16 @@ async function* fileOf(path: string, onProgress: (chunkBytes: number) => void): 
 interface ServerUnitOptions extends ZookeeperInstall, ScratchServerOptions {
   readonly unit: string
   readonly user: string
-  readonly seconds: number
+  readonly maxSeconds: number
 }
 
 async function startOn(host: Host, settings: ServerUnitOptions): Promise<ScratchServer> {
-  const { java, classPath, folder, unit, user, seconds, port } = settings
+  const { javaPath, classPath, folder, unit, user, maxSeconds, port } = settings
   const configPath = `${folder}/${scratchConfigFileName}`
   await host.put(configPath, Buffer.from(buildScratchConfig(settings)), { runAs: { user }, mode: 0o600 })
-  const javaCommand = [java, ...buildScratchJavaOptions(settings), '-cp', classPath, zookeeperMainClass, configPath]
+  const javaCommand = [javaPath, ...buildScratchJavaOptions(settings), '-cp', classPath, zookeeperMainClass, configPath]
   const log = `${folder}/${scratchLogFileName}`
-  const args = [folder, String(seconds), log, ...javaCommand]
+  const args = [folder, String(maxSeconds), log, ...javaCommand]
   await runStep(host, startScript, { variables: { unit, user, unitScript: serverUnitScript }, args })
   return {
     dial: () => host.connect(port, { timeoutMs, loopback: true }),

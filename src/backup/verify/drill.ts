@@ -39,7 +39,7 @@ const maxPortAttempts = 3
 export async function runTrialRestore(
   replayedBackup: ReplayedZookeeperFiles,
   trialHost: TrialRestoreHost,
-  progress: (comparedCount: number) => void,
+  onProgress: (comparedCount: number) => void,
 ): Promise<TrialRestoreResult> {
   const emptyResult = {
     place: trialHost.label,
@@ -57,27 +57,27 @@ export async function runTrialRestore(
     if (!(error instanceof ScratchServerExitedError)) throw error
     return { ...emptyResult, problem: error.message }
   }
-  const { server, version, zxid } = runningServer
+  const { server, serverVersion, zxid } = runningServer
   try {
     if (zxid !== replayedBackup.zxid)
       return {
         ...emptyResult,
-        version,
+        version: serverVersion,
         zxid,
         problem: `it serves the state at ${formatHex(zxid)}, not at ${formatHex(replayedBackup.zxid)}`,
       }
     // Replay with the rules of the running version: the pzxid of parents after a fuzzy snapshot depends on it.
-    const rules = version.startsWith('3.4.') ? '3.4' : '3.6'
+    const rules = serverVersion.startsWith('3.4.') ? '3.4' : '3.6'
     const { files, fuzzEnd } = replayedBackup
     const rebuildResult = await rebuildAndVerifyZookeeperTree(files, { rules, fuzzEnd, upTo: replayedBackup.zxid })
     if (rebuildResult.claim !== 'exact')
       throw new OperationError(`the files of the backup changed while they were looked at`)
     const comparison = await compareScratchZookeeperWithBackup(await server.dial(), {
-      state: rebuildResult.state,
+      expectedTree: rebuildResult.state,
       zxid,
-      progress,
+      progress: onProgress,
     })
-    return { ...comparison, place: trialHost.label, version, zxid }
+    return { ...comparison, place: trialHost.label, version: serverVersion, zxid }
   } finally {
     await server.stop()
   }

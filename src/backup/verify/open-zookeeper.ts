@@ -69,10 +69,10 @@ export async function replayZookeeperApiCopy(
   return { files, fuzzEnd: zxid, zxid, transactions: 0, znodes }
 }
 
-function assertAsInManifest(content: ObjectContentFields, replayedFields: Readonly<Record<string, unknown>>): void {
+function assertAsInManifest(claimed: ObjectContentFields, replayedFields: Readonly<Record<string, unknown>>): void {
   for (const [field, value] of Object.entries(replayedFields)) {
-    if (field in content && content[field] !== value)
-      throw new OperationError(`${field}: the manifest says ${String(content[field])}, replayed it is ${String(value)}`)
+    if (field in claimed && claimed[field] !== value)
+      throw new OperationError(`${field}: the manifest says ${String(claimed[field])}, replayed it is ${String(value)}`)
   }
 }
 

@@ -11,6 +11,6 @@ import type { Store } from '../../store/store.ts'
 export async function verifyBackupToRecordDamage(ctx: ClusterContext, store: Store, backup: string): Promise<void> {
   if ((await ctx.signing.ownOrNewKey()).kind !== 'usable') return
   const { verifyAndRecordBackup } = await import('./verify-one.ts')
-  const verifyRequest = { identity: undefined, drillOn: undefined, zookeeperHome: undefined, record: true }
+  const verifyRequest = { identity: undefined, drillNode: undefined, zookeeperHome: undefined, record: true }
   await verifyAndRecordBackup(ctx, store, backup, { ...verifyRequest, level: 'stored' }, () => {})
 }

@@ -53,7 +53,7 @@ interface Answer {
   readonly error: DcosctlError | undefined
 }
 
-interface TypedFlags extends Omit<VerifyFlags, 'drillOn' | 'zookeeperHome' | 'record'> {
+interface TypedFlags extends Omit<VerifyFlags, 'drillNode' | 'zookeeperHome' | 'record'> {
   readonly 'drill-on'?: string | undefined
   readonly 'zookeeper-home'?: string | undefined
   readonly 'no-record': boolean
@@ -63,7 +63,7 @@ interface TypedFlags extends Omit<VerifyFlags, 'drillOn' | 'zookeeperHome' | 're
 export function verifyBackupsInEveryStore(ctx: ClusterContext, backupName: string | undefined, rawFlags: TypedFlags) {
   const flags = {
     ...rawFlags,
-    drillOn: rawFlags['drill-on'],
+    drillNode: rawFlags['drill-on'],
     zookeeperHome: rawFlags['zookeeper-home'],
     record: !rawFlags['no-record'],
   }
@@ -102,7 +102,7 @@ export async function verifyBackups(
 ): Promise<Answer> {
   const request: VerifyBackupRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
   refuseConflictingFlags(ctx, backupName, flags, request.level)
-  if (request.drillOn !== undefined) await refuseDuringRun(ctx)
+  if (request.drillNode !== undefined) await refuseDuringRun(ctx)
   const store = await ctx.store()
   const { cluster } = ctx.file
   const names = flags.all
@@ -129,27 +129,27 @@ export async function verifyBackups(
         writeStderr(`Warning: ${backup} is encrypted for another key, so only its stored bytes are checked.\n`)
         return verifyAtLevel('stored')
       })
-      const result = await ignoreMissing(pendingResult, error => flags.all && isObjectArchivedError(error))
+      const verifyResult = await ignoreMissing(pendingResult, error => flags.all && isObjectArchivedError(error))
       progressLine.show('')
-      if (!result) {
+      if (!verifyResult) {
         archivedNames.push(backup)
         continue
       }
-      const { manifest, signed, verification } = result
+      const { manifest, signed, verification } = verifyResult
       const backupVersions = manifest && (await readBackupDcosVersions(ctx, manifest, flags.identity))
       const dcosVersions = { running: await runningVersions, backupVersions }
       results.push({
-        ...result,
+        ...verifyResult,
         assessment: manifest && signed && assessBackup({ manifest, signed, verification }, dcosVersions),
       })
-      if (result.unrecorded !== undefined)
-        writeStderr(`Warning: the result for ${backup} could not be saved: ${result.unrecorded}\n`)
+      if (verifyResult.unrecorded !== undefined)
+        writeStderr(`Warning: the result for ${backup} could not be saved: ${verifyResult.unrecorded}\n`)
     }
   } finally {
     progressLine.close()
   }
   if (archivedNames.length === names.length) throw allArchivedError(store.where)
-  const left = names.length - results.length - archivedNames.length
+  const leftCount = names.length - results.length - archivedNames.length
   const reportSections = [
     ...results.map(result => {
       if (result.assessment && result.findings.length === 0)
@@ -159,12 +159,12 @@ export async function verifyBackups(
       return flags.all ? `${result.backup}:\n${formatVerification(result)}` : formatVerification(result)
     }),
     ...archivedNames.map(backup => `${backup} is archived, and was not verified.`),
-    ...(left > 0 ? [`${left} more were not started within ${flags.within}; they come first next time.`] : []),
+    ...(leftCount > 0 ? [`${leftCount} more were not started within ${flags.within}; they come first next time.`] : []),
   ]
   const [firstResult] = results
   const json =
     flags.all || !firstResult
-      ? { store: store.where, backups: results.map(verificationToJson), left, archived: archivedNames }
+      ? { store: store.where, backups: results.map(verificationToJson), left: leftCount, archived: archivedNames }
       : { store: store.where, ...verificationToJson(firstResult) }
   return { text: reportSections.join('\n'), json, error: damagedOrUntrustedBackupsError(store.where, results) }
 }
@@ -175,8 +175,8 @@ const allArchivedError = (storeLocation: string): DcosctlError =>
     next: [suggest`take a backup:  dcosctl backup`],
   })
 
-function levelIn({ level, open, drill, drillOn }: VerifyFlags): VerificationLevel {
-  if (drill || drillOn !== undefined) return 'drilled'
+function levelIn({ level, open, drill, drillNode }: VerifyFlags): VerificationLevel {
+  if (drill || drillNode !== undefined) return 'drilled'
   return open ? 'opened' : level
 }
 
@@ -186,17 +186,17 @@ function refuseConflictingFlags(
   flags: VerifyFlags,
   level: VerificationLevel,
 ): void {
-  const { all, drillOn, zookeeperHome, drill } = flags
+  const { all, drillNode, zookeeperHome, drill } = flags
   if (all && backupName !== undefined) throw usageError(`Name one backup, or pass --all; not both.`)
-  if (drill && drillOn !== undefined)
+  if (drill && drillNode !== undefined)
     throw usageError('--drill uses this host, --drill-on a master; pass only one of them.')
   if (zookeeperHome !== undefined && level !== 'drilled')
     throw usageError('--zookeeper-home needs --drill or --drill-on.')
-  if (drillOn !== undefined)
+  if (drillNode !== undefined)
     assertClusterHasFeature(ctx.file, 'shell', '--drill-on', suggest`start it on this host:  --drill`)
-  if (drillOn !== undefined && !listMasterNames(ctx).includes(drillOn))
+  if (drillNode !== undefined && !listMasterNames(ctx).includes(drillNode))
     throw usageError(
-      `There is no ${getMasterOrMemberNoun(ctx)} ${drillOn} in ${ctx.file.cluster.name}.`,
+      `There is no ${getMasterOrMemberNoun(ctx)} ${drillNode} in ${ctx.file.cluster.name}.`,
       `one of: ${listMasterNames(ctx).join(', ')}`,
     )
 }

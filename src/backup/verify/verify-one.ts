@@ -39,7 +39,7 @@ export interface VerifyBackupRequest {
   readonly level: VerificationLevel
   readonly identity: string | undefined
   /** The master to run the drill on. Undefined means this machine. */
-  readonly drillOn: string | undefined
+  readonly drillNode: string | undefined
   readonly zookeeperHome: string | undefined
   readonly record: boolean
 }
@@ -49,7 +49,7 @@ export interface BackupVerificationResult extends IntegrityCheckResult {
   readonly reached: VerificationLevel | undefined
   /** The reason why verification stopped below the requested level although nothing is wrong. */
   readonly short: string | undefined
-  readonly zookeeper: DeepVerificationFindings['zookeeper']
+  readonly zookeeper: DeepVerificationFindings['zookeeperReplay']
   readonly remarks: readonly string[]
   /** The signature's status. Undefined if the manifest can't be read. */
   readonly signed: SignatureStatus | undefined
@@ -73,7 +73,7 @@ export async function verifyAndRecordBackup(
   store: Store,
   backup: string,
   request: VerifyBackupRequest,
-  log: ProgressCallback,
+  showProgress: ProgressCallback,
 ): Promise<BackupVerificationResult> {
   const { cluster } = ctx.file
   const manifestResult = await readManifest(store, cluster.name, backup)
@@ -84,15 +84,15 @@ export async function verifyAndRecordBackup(
     throw missingAgeKeyError(backup)
   }
   const decrypt = isEncrypted && request.identity !== undefined ? await loadAgeDecrypter(request.identity) : undefined
-  const verifyJob = { ctx, store, backup, request, decrypt, log }
-  const outcome =
+  const verifyJob = { ctx, store, backup, request, decrypt, showProgress }
+  const verifyOutcome =
     isDeep && manifest
       ? await withScratchFolder(estimateScratchBytes(manifest), folder => verifyDeep(verifyJob, manifest, folder))
       : await verifyFlat(verifyJob, isEncrypted)
-  const verification = await withEarlierResults(verifyJob, outcome)
-  const recordError = request.record && manifest ? await record(verifyJob, verification) : undefined
+  const mergedRecord = await withEarlierResults(verifyJob, verifyOutcome)
+  const recordError = request.record && manifest ? await record(verifyJob, mergedRecord) : undefined
   const signature = manifest && (await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted()))
-  return { ...outcome, signed: signature, unrecorded: recordError, verification }
+  return { ...verifyOutcome, signed: signature, unrecorded: recordError, verification: mergedRecord }
 }
 
 type Outcome = Omit<BackupVerificationResult, 'unrecorded' | 'signed' | 'verification'>
@@ -103,16 +103,16 @@ interface VerifyJob {
   readonly backup: string
   readonly request: VerifyBackupRequest
   readonly decrypt: DecryptStream | undefined
-  readonly log: ProgressCallback
+  readonly showProgress: ProgressCallback
 }
 
 async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome> {
-  const { ctx, store, backup, request, decrypt, log } = job
+  const { ctx, store, backup, request, decrypt, showProgress } = job
   const lacksKey = isEncrypted && decrypt === undefined && request.level === 'decoded'
   const level = lacksKey ? 'stored' : request.level
   const integrityResult = await verifyBackupAgainstManifest(store, ctx.file.cluster.name, backup, {
     level: level === 'stored' ? level : { decode: decodeAndValidateBackupObject, ...(decrypt ? { decrypt } : {}) },
-    progress: percent(log),
+    onProgress: percent(showProgress),
   })
   return {
     ...integrityResult,
@@ -125,59 +125,59 @@ async function verifyFlat(job: VerifyJob, isEncrypted: boolean): Promise<Outcome
 }
 
 async function verifyDeep(job: VerifyJob, manifest: Manifest, scratchFolder: string): Promise<Outcome> {
-  const { ctx, store, request, decrypt, log } = job
+  const { ctx, store, request, decrypt, showProgress } = job
   const { cluster } = ctx.file
   const { backup } = manifest
   const { decode, result } = createBackupContentVerifier(scratchFolder, getExpectedClusterId(ctx))
   const integrityResult = await verifyBackupAgainstManifest(store, cluster.name, backup, {
     level: { decode, ...(decrypt ? { decrypt } : {}) },
-    progress: percent(log),
+    onProgress: percent(showProgress),
   })
-  const { zookeeper, remarks, findings: deepFindings, staleEntries } = result()
+  const { zookeeperReplay, remarks, findings: deepFindings, staleEntriesByObject } = result()
   const findings = [...integrityResult.findings, ...deepFindings]
   const openedResult = {
     ...integrityResult,
     findings,
-    zookeeper,
+    zookeeper: zookeeperReplay,
     remarks,
     short: undefined,
-    ...(integrityResult.manifest && { manifest: withBehind(integrityResult.manifest, staleEntries) }),
+    ...(integrityResult.manifest && { manifest: withBehind(integrityResult.manifest, staleEntriesByObject) }),
   }
   if (request.level !== 'drilled' || findings.length > 0)
     return { ...openedResult, reached: reachedOf(findings, 'opened'), drilled: undefined }
-  if (!zookeeper) {
+  if (!zookeeperReplay) {
     const stopReason = 'it has no data of ZooKeeper to start a server from'
     return { ...openedResult, reached: 'opened', short: stopReason, drilled: undefined }
   }
-  const drilled = await runDrill(job, zookeeper)
+  const drilled = await runDrill(job, zookeeperReplay)
   const etcd = await drillEtcd(job, manifest)
-  const drillFindings = [...differencesIn(zookeeper.object, drilled), ...etcd.findings]
+  const drillFindings = [...differencesIn(zookeeperReplay.object, drilled), ...etcd.findings]
   return { ...openedResult, drilled, ...etcd, findings: drillFindings, reached: reachedOf(drillFindings, 'drilled') }
 }
 
 async function drillEtcd(
-  { ctx, store, request, decrypt, log }: VerifyJob,
+  { ctx, store, request, decrypt, showProgress }: VerifyJob,
   { backup, objects }: Manifest,
 ): Promise<Pick<Outcome, 'etcdDrill' | 'findings'>> {
   const etcdObject = objects.find(backupObject => hasObjectKind(backupObject, 'etcd'))
   if (!etcdObject) return { findings: [] }
-  log('starting a scratch etcd')
+  showProgress('starting a scratch etcd')
   const backupRef = { store, cluster: ctx.file.cluster.name, backup }
   const etcdDrill = await runEtcdDrill(ctx, {
-    node: request.drillOn,
+    node: request.drillNode,
     snapshotBytes: Number(etcdObject.content.snapshotBytes ?? etcdObject.plainBytes),
     readSnapshot: () => readSnapshotFromEtcdArchive(readBackupObject(backupRef, etcdObject, decrypt)),
   })
   if (etcdDrill.is !== 'failed') return { etcdDrill, findings: [] }
-  const wanted = 'an etcd with the keys of the backup'
-  return { etcdDrill, findings: [{ object: etcdObject.name, fault: 'differs', saw: etcdDrill.why, wanted }] }
+  const expected = 'an etcd with the keys of the backup'
+  return { etcdDrill, findings: [{ object: etcdObject.name, fault: 'differs', saw: etcdDrill.why, wanted: expected }] }
 }
 
 /**
  * Adds to an older manifest what each replicated log lacks compared with the leader (`gapsByObject`). Newer manifests record
  * that themselves.
  */
-const withBehind = (manifest: Manifest, gapsByObject: DeepVerificationFindings['staleEntries']): Manifest => ({
+const withBehind = (manifest: Manifest, gapsByObject: DeepVerificationFindings['staleEntriesByObject']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {
     const staleEntries = gapsByObject.get(object.name)
@@ -188,27 +188,27 @@ const withBehind = (manifest: Manifest, gapsByObject: DeepVerificationFindings['
 })
 
 async function runDrill(
-  { ctx, request, log }: VerifyJob,
-  zookeeper: ReplayedZookeeperFiles,
+  { ctx, request, showProgress }: VerifyJob,
+  replay: ReplayedZookeeperFiles,
 ): Promise<TrialRestoreResult> {
-  const compared = (comparedCount: number) => log(`compared ${comparedCount} of ${zookeeper.znodes} znodes`)
-  if (request.drillOn === undefined) {
-    log('starting a scratch ZooKeeper')
-    return runTrialRestore(zookeeper, await prepareLocalTrialRestore(zookeeper.files, request.zookeeperHome), compared)
+  const onCompared = (comparedCount: number) => showProgress(`compared ${comparedCount} of ${replay.znodes} znodes`)
+  if (request.drillNode === undefined) {
+    showProgress('starting a scratch ZooKeeper')
+    return runTrialRestore(replay, await prepareLocalTrialRestore(replay.files, request.zookeeperHome), onCompared)
   }
   let sentBytes = 0
   const trialHost = await prepareTrialRestoreOnMaster(
     ctx,
-    request.drillOn,
-    zookeeper.files,
+    request.drillNode,
+    replay.files,
     request.zookeeperHome,
     chunkBytes => {
       sentBytes += chunkBytes
-      log(`${Math.floor((100 * sentBytes) / Math.max(1, zookeeper.files.bytes))} %  to ${request.drillOn}`)
+      showProgress(`${Math.floor((100 * sentBytes) / Math.max(1, replay.files.bytes))} %  to ${request.drillNode}`)
     },
   )
   try {
-    return await runTrialRestore(zookeeper, trialHost, compared)
+    return await runTrialRestore(replay, trialHost, onCompared)
   } finally {
     await trialHost.close()
   }
@@ -261,16 +261,16 @@ async function withEarlierResults(
 ): Promise<VerificationRecord> {
   const { cluster } = ctx.file
   const oldRecord = manifest && (await readVerificationRecord(store, cluster, backup, await ctx.signing.trusted()))
-  const level = findLowestFailedLevel(findings, request.level)
-  const failure = level && { level, why: formatVerificationFindings(findings) }
+  const failedLevel = findLowestFailedLevel(findings, request.level)
+  const failure = failedLevel && { level: failedLevel, why: formatVerificationFindings(findings) }
   // Our signature must not vouch for a record of somebody we don't trust.
   const trustedRecord = oldRecord?.signed.by === 'trusted' ? oldRecord : undefined
   return mergeVerificationResult(trustedRecord, {
     backup,
     clusterId: cluster.id,
-    at: new Date().toISOString(),
+    verifiedAt: new Date().toISOString(),
     reached,
-    failed: failure,
+    failure,
   })
 }
 

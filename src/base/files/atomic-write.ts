@@ -11,9 +11,9 @@ import { hasErrorCode } from '../errors.ts'
  */
 export async function writeFileAtomically(path: string, content: string | Uint8Array, mode: number): Promise<void> {
   const parentFolder = dirname(path)
-  const temporary = join(parentFolder, `.${basename(path).replaceAll('.', '_')}.${randomBytes(6).toString('hex')}.new`)
+  const tempPath = join(parentFolder, `.${basename(path).replaceAll('.', '_')}.${randomBytes(6).toString('hex')}.new`)
   try {
-    const temporaryFile = await open(temporary, 'wx', mode)
+    const temporaryFile = await open(tempPath, 'wx', mode)
     try {
       await temporaryFile.writeFile(content)
       await temporaryFile.chmod(mode) // The umask may have removed bits from the mode, so set it again.
@@ -21,9 +21,9 @@ export async function writeFileAtomically(path: string, content: string | Uint8A
     } finally {
       await temporaryFile.close()
     }
-    await rename(temporary, path)
+    await rename(tempPath, path)
   } catch (error) {
-    await rm(temporary, { force: true })
+    await rm(tempPath, { force: true })
     throw error
   }
   await fsyncFolder(parentFolder)

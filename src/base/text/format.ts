@@ -5,7 +5,7 @@ export const formatShortList = (items: readonly string[], separator = ', ', max 
   items.length > max ? `${items.slice(0, max).join(separator)} and ${items.length - max} more` : items.join(separator)
 
 /** Formats a number with a singular or plural noun: `1 agent`, `3 agents`. */
-export const formatCount = (amount: number, noun: string): string => `${amount} ${noun}${amount === 1 ? '' : 's'}`
+export const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
 
 /** Lists all items: `a, b and c`. */
 export const formatFullList = (items: readonly string[]): string =>

@@ -80,16 +80,16 @@ const rules: readonly Rule[] = [
 export function redactSecrets(input: string, knownSecrets: readonly string[]): RedactedText {
   const countByKind = new Map<string, number>()
   const countRedaction = (secretKind: string) => countByKind.set(secretKind, (countByKind.get(secretKind) ?? 0) + 1)
-  let text = input
+  let redactedText = input
   for (const knownSecret of knownSecrets) {
-    const pieces = text.split(knownSecret)
+    const pieces = redactedText.split(knownSecret)
     for (const _ of pieces.slice(1)) countRedaction('secret of the cluster file')
-    text = pieces.join('***')
+    redactedText = pieces.join('***')
   }
   for (const { kind, pattern } of rules)
-    text = text.replace(pattern, (_: string, keptPrefix: unknown, suffix: unknown) => {
+    redactedText = redactedText.replace(pattern, (_: string, keptPrefix: unknown, suffix: unknown) => {
       countRedaction(kind)
       return `${typeof keptPrefix === 'string' ? keptPrefix : ''}***${suffix === '@' ? suffix : ''}`
     })
-  return { text, countByKind }
+  return { text: redactedText, countByKind }
 }

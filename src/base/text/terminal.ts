@@ -36,7 +36,7 @@ const escapeCharacter = (character: string): string =>
 export const canRedrawTerminal = (stream: { readonly isTTY?: boolean }): boolean =>
   stream.isTTY === true && process.env.TERM !== 'dumb'
 
-let transientOutput = { text: '', rows: 0 }
+let transientOutput = { text: '', rowCount: 0 }
 
 /**
  * Shows lines on stderr until the next call or any other output erases them. Works only on a terminal. Lines that don't
@@ -46,18 +46,18 @@ export function showTransientLines(lines: readonly string[]): void {
   const { stderr } = process
   if (!canRedrawTerminal(stderr)) return
   const visibleLines: string[] = []
-  let rows = 0
+  let rowCount = 0
   for (const line of lines.map(rawLine => escapeControlCharacters(rawLine).replaceAll(/[\n\t]/g, ' '))) {
     const neededRows = Math.max(1, Math.ceil(line.length / (stderr.columns || 80)))
-    if (rows + neededRows >= (stderr.rows || 24)) break
+    if (rowCount + neededRows >= (stderr.rows || 24)) break
     visibleLines.push(line)
-    rows += neededRows
+    rowCount += neededRows
   }
   const text = visibleLines.join('\n')
   if (text === transientOutput.text) return
   // Erase line by line, because tmux copies a fully erased screen into its history.
-  stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, transientOutput.rows - 1))}${text}`)
-  transientOutput = { text, rows }
+  stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, transientOutput.rowCount - 1))}${text}`)
+  transientOutput = { text, rowCount }
 }
 
 export function writeStdout(text: string): void {

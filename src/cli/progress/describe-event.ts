@@ -5,7 +5,7 @@ import { appendDetailsToTitle, type PlanPartLabel, withoutNodePrefix } from './t
 
 export interface RunEventDescription {
   /** The node or stage that the event belongs to, or `run`. */
-  readonly scope: string
+  readonly nodeOrStage: string
   readonly text: string
 }
 
@@ -16,14 +16,14 @@ export function describeRunEvent(
   event: TimestampedRunEvent,
   partLabels: ReadonlyMap<PartId, PlanPartLabel>,
 ): RunEventDescription | undefined {
-  const describeForRun = (text: string): RunEventDescription => ({ scope: runLabel, text })
+  const describeForRun = (message: string): RunEventDescription => ({ nodeOrStage: runLabel, text: message })
   const at = (partId: PartId, formatText: (partTitle: string) => string): RunEventDescription => {
     const { title, stage, lane } = partLabels.get(partId) ?? { title: partId, stage: runLabel }
-    return { scope: lane?.node ?? stage, text: formatText(title) }
+    return { nodeOrStage: lane?.node ?? stage, text: formatText(title) }
   }
-  const stripNode = (partId: PartId, text: string): string => {
+  const stripNode = (partId: PartId, message: string): string => {
     const node = partLabels.get(partId)?.lane?.node
-    return node === undefined ? text : withoutNodePrefix(node, text)
+    return node === undefined ? message : withoutNodePrefix(node, message)
   }
 
   switch (event.event) {
@@ -52,19 +52,19 @@ export function describeRunEvent(
       return at(event.part, gateTitle => `+ ${appendDetailsToTitle(gateTitle, stripNode(event.part, saw))}`)
     }
     case 'lane-started':
-      return { scope: event.node, text: `= starting: ${event.because}` }
+      return { nodeOrStage: event.node, text: `= starting: ${event.because}` }
     case 'lane-finished':
-      return { scope: event.node, text: '= done' }
+      return { nodeOrStage: event.node, text: '= done' }
     case 'lane-stopped':
-      return { scope: event.node, text: `! failed: ${withoutNodePrefix(event.node, event.stop.reason)}` }
+      return { nodeOrStage: event.node, text: `! failed: ${withoutNodePrefix(event.node, event.stop.reason)}` }
     case 'soaked':
       return at(event.rolling, rolloutTitle => `= ${rolloutTitle}: the canaries are healthy`)
     case 'node-dropped':
-      return { scope: event.node, text: `= ${describeDroppedNode(event)}` }
+      return { nodeOrStage: event.node, text: `= ${describeDroppedNode(event)}` }
     case 'held':
-      return { scope: event.node, text: `= put on hold by ${event.by}: ${event.reason}` }
+      return { nodeOrStage: event.node, text: `= put on hold by ${event.by}: ${event.reason}` }
     case 'released':
-      return { scope: event.node, text: `= released by ${event.by}` }
+      return { nodeOrStage: event.node, text: `= released by ${event.by}` }
     case 'overridden':
       return at(event.part, gateTitle => `! ${gateTitle}: overridden by ${event.by}: ${event.reason}`)
     case 'resolved':

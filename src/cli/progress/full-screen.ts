@@ -16,13 +16,13 @@ const leave = '\u001b[?7h\u001b[?25h\u001b[?1049l'
 const empty = '\u001b[H\u001b[2J'
 
 export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDisplay {
-  const write = createWriterIgnoringStreamErrors(stream)
-  const restoreTerminal = () => write(leave)
+  const writeToTerminal = createWriterIgnoringStreamErrors(stream)
+  const restoreTerminal = () => writeToTerminal(leave)
   let shownLines: readonly string[] = []
   let lastSizeKey = ''
   const restoreWaitIndicator = hideWaitIndicator()
   const debugBuffer = bufferDebugLines()
-  write(enter)
+  writeToTerminal(enter)
   process.once('exit', restoreTerminal)
 
   return {
@@ -37,7 +37,7 @@ export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDis
         nextLines[row] === shownLines[row] ? '' : `\u001b[${row + 1}H\u001b[K${nextLines[row] ?? ''}`,
       )
       shownLines = nextLines
-      write((isResized ? empty : '') + rowUpdates.join(''))
+      writeToTerminal((isResized ? empty : '') + rowUpdates.join(''))
     },
     close() {
       process.off('exit', restoreTerminal)
@@ -48,5 +48,5 @@ export function openFullScreenDisplay(stream: NodeJS.WriteStream): FullScreenDis
   }
 }
 
-const cut = (line: string, columns: number): string =>
-  line.length > columns ? `${line.slice(0, Math.max(0, columns - 1))}…` : line
+const cut = (line: string, maxColumns: number): string =>
+  line.length > maxColumns ? `${line.slice(0, Math.max(0, maxColumns - 1))}…` : line

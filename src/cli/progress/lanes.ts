@@ -14,21 +14,21 @@ import { withoutNodePrefix } from './titles.ts'
 
 export function buildRollingProgressRow(
   part: RollingPart,
-  mark: StatusMark,
+  statusMark: StatusMark,
   tracker: ProgressTracker,
-  { lines, now }: { readonly lines: number; readonly now: number },
+  { maxLaneLines, nowMs }: { readonly maxLaneLines: number; readonly nowMs: number },
 ): ScreenRow {
   const rollingState = getPartOrThrow(tracker.state.rollings, part.id)
-  const timeLeft = isRunInProgress(tracker.state) ? tracker.timeLeft.formatTimeLeft(part, now) : undefined
+  const timeLeft = isRunInProgress(tracker.state) ? tracker.timeLeftEstimator.formatTimeLeft(part, nowMs) : undefined
   const rowLines = [
     `${part.title}: ${formatLaneCounts(part, rollingState, tracker)}${timeLeft === undefined ? '' : `, ${timeLeft}`}`,
   ]
-  if (mark === 'done' || mark === 'not-begun') return { mark, lines: rowLines, rows: [] }
+  if (statusMark === 'done' || statusMark === 'not-begun') return { mark: statusMark, lines: rowLines, rows: [] }
 
   const waitStatus = tracker.statuses.get(part.id)
   if (waitStatus && isRunInProgress(tracker.state))
-    rowLines.push(`${waitStatus.text} (${formatRoughDuration((now - waitStatus.timeMs) / 1000)})`)
-  return { mark, lines: rowLines, rows: laneRows(part, rollingState, tracker, lines, now) }
+    rowLines.push(`${waitStatus.text} (${formatRoughDuration((nowMs - waitStatus.reportedAtMs) / 1000)})`)
+  return { mark: statusMark, lines: rowLines, rows: laneRows(part, rollingState, tracker, maxLaneLines, nowMs) }
 }
 
 function formatLaneCounts(
@@ -83,12 +83,12 @@ function limitRows(
   maxRows: number,
   lanes: readonly Lane[],
   buildRow: (lane: Lane) => ScreenRow,
-  formatMore: (hiddenCount: number) => string,
+  formatOverflow: (hiddenCount: number) => string,
   mark: StatusMark,
 ): readonly ScreenRow[] {
   if (lanes.length <= maxRows) return lanes.map(buildRow)
   const shownLanes = lanes.slice(0, Math.max(0, maxRows - 1))
-  return [...shownLanes.map(buildRow), { mark, lines: [formatMore(lanes.length - shownLanes.length)], rows: [] }]
+  return [...shownLanes.map(buildRow), { mark, lines: [formatOverflow(lanes.length - shownLanes.length)], rows: [] }]
 }
 
 interface LaneSpace {
@@ -122,10 +122,10 @@ function laneRow(
   }
   const startReason = lane.is === 'under-way' ? lane.because : ''
   const mark = isRunInProgress(tracker.state) ? 'under-way' : 'stands'
-  const currentPart = findCurrentPart(parts, tracker.partByNode.get(rollingId)?.get(node), tracker)
+  const currentPart = findCurrentPart(parts, tracker.lastPartByNode.get(rollingId)?.get(node), tracker)
   if (!currentPart) return { mark, lines: [`${paddedNode}  starting: ${startReason}`], rows: [] }
 
-  const title = tracker.titles.get(currentPart.id)?.title ?? currentPart.title
+  const title = tracker.labels.get(currentPart.id)?.title ?? currentPart.title
   if (mark === 'stands')
     return { mark, lines: [`${paddedNode}  ${describeUnfinishedPart(currentPart.id, title, tracker.state)}`], rows: [] }
 
@@ -138,14 +138,14 @@ function laneRow(
 
 /** Returns the part named by the lane's latest event, or the next unfinished part if that one is done. */
 function findCurrentPart(
-  parts: Lane['parts'],
+  laneParts: Lane['parts'],
   lastPartId: PartId | undefined,
   tracker: ProgressTracker,
 ): { readonly id: PartId; readonly title: string } | undefined {
   if (lastPartId === undefined) return undefined
-  const allParts = parts.flatMap(flattenPart)
-  const lastPartIndex = allParts.findIndex(({ id }) => id === lastPartId)
-  return allParts.slice(lastPartIndex).find(({ id }) => !isDone(id, tracker)) ?? allParts[lastPartIndex]
+  const flattenedParts = laneParts.flatMap(flattenPart)
+  const lastPartIndex = flattenedParts.findIndex(({ id }) => id === lastPartId)
+  return flattenedParts.slice(lastPartIndex).find(({ id }) => !isDone(id, tracker)) ?? flattenedParts[lastPartIndex]
 }
 
 const flattenPart = (part: LanePart) => (part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part])

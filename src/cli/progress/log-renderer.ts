@@ -47,7 +47,7 @@ export function createLogRenderer(writeRaw: WriteText): RunRenderer {
       const eventText = description.text.startsWith(' ')
         ? `    ${toPrintableLine(description.text)}`
         : toPrintableLine(description.text) + progress
-      writeEscaped(`${event.at.slice(11, 19)} ${description.scope.padEnd(scopeWidth)} ${eventText}\n`)
+      writeEscaped(`${event.at.slice(11, 19)} ${description.nodeOrStage.padEnd(scopeWidth)} ${eventText}\n`)
     },
     close: async () => undefined,
   }

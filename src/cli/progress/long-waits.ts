@@ -11,13 +11,13 @@ const firstNoticeMs = 2 * 60_000
 const nextNoticeMs = 5 * 60_000
 
 interface Wait {
-  readonly part: PartId
+  readonly partId: PartId
   readonly node: NodeName | undefined
-  readonly text: string
-  readonly startedAt: number
+  readonly label: string
+  readonly startMs: number
   noticeAt: number
   /** What the step has last printed, or the check has last seen. */
-  detail: string | undefined
+  latestStatus: string | undefined
 }
 
 interface LongWaitWatcher {
@@ -31,24 +31,24 @@ export function createLongWaitWatcher(): LongWaitWatcher {
   const waits = new Map<NodeName | undefined, Wait>()
 
   return {
-    handleEvent(event, { titles }) {
+    handleEvent(event, { labels }) {
       if (event.event === 'lane-started') waits.delete(undefined)
       if ('node' in event) waits.delete(event.node)
       if (!('part' in event)) return
       const { part } = event
-      const partLabel = titles.get(part)
+      const partLabel = labels.get(part)
       const node = partLabel?.lane?.node
-      const currentWait = waits.get(node)?.part === part ? waits.get(node) : undefined
-      const startedAt = Date.parse(event.at)
-      const recordWait = (text: string, detail?: string): void => {
-        if (currentWait?.text === text) currentWait.detail = detail
-        else waits.set(node, { part, node, text, detail, startedAt, noticeAt: startedAt + firstNoticeMs })
+      const currentWait = waits.get(node)?.partId === part ? waits.get(node) : undefined
+      const startMs = Date.parse(event.at)
+      const recordWait = (label: string, latestStatus?: string): void => {
+        if (currentWait?.label === label) currentWait.latestStatus = latestStatus
+        else waits.set(node, { partId: part, node, label, latestStatus, startMs, noticeAt: startMs + firstNoticeMs })
       }
       switch (event.event) {
         case 'step-started':
           return recordWait(`still at "${partLabel?.title}"`)
         case 'said':
-          return currentWait && recordWait(currentWait.text, event.text)
+          return currentWait && recordWait(currentWait.label, event.text)
         case 'gate-unwell':
           return recordWait(`waiting for "${partLabel?.title}"`, describeFinding(event.verdict))
         case 'waiting':
@@ -64,10 +64,10 @@ export function createLongWaitWatcher(): LongWaitWatcher {
       // While nodes are at work, it is normal that the next one waits.
       const dueWaits = [...waits.values()].filter(({ node, noticeAt }) => noticeAt <= now && (node || waits.size === 1))
       for (const dueWait of dueWaits) dueWait.noticeAt = now + nextNoticeMs
-      return [...Map.groupBy(dueWaits, ({ text }) => text)].map(([waitText, sameWaits]) => {
-        const nodesText = formatShortList(sameWaits.flatMap(({ node }) => node ?? []))
-        const elapsedText = formatRoughDuration((now - (sameWaits[0]?.startedAt ?? now)) / 1000)
-        const detail = sameWaits.length === 1 ? sameWaits[0]?.detail : undefined
+      return [...Map.groupBy(dueWaits, ({ label }) => label)].map(([waitText, waitsWithSameText]) => {
+        const nodesText = formatShortList(waitsWithSameText.flatMap(({ node }) => node ?? []))
+        const elapsedText = formatRoughDuration((now - (waitsWithSameText[0]?.startMs ?? now)) / 1000)
+        const detail = waitsWithSameText.length === 1 ? waitsWithSameText[0]?.latestStatus : undefined
         return `. ${nodesText && `${nodesText}: `}${waitText} (${elapsedText} so far)${detail ? `: ${detail}` : ''}`
       })
     },

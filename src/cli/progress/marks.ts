@@ -87,5 +87,5 @@ function combineMarks(marks: readonly StatusMark[], startedMark: StatusMark): St
 }
 
 /** Describes an unfinished part of a run that is no longer running. */
-export const describeUnfinishedPart = (partId: PartId, title: string, { steps }: RunState): string =>
-  steps.get(partId)?.is === 'started' ? `${title} (started; may still be running)` : `next: ${title}`
+export const describeUnfinishedPart = (partId: PartId, partTitle: string, { steps }: RunState): string =>
+  steps.get(partId)?.is === 'started' ? `${partTitle} (started; may still be running)` : `next: ${partTitle}`

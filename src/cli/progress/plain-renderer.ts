@@ -16,13 +16,13 @@ import { formatWarning } from './warnings.ts'
 
 const lookForLongWaitsMs = 5000
 
-export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_INFINITY): RunRenderer {
+export function createPlainRenderer(write: WriteText, maxColumns = Number.POSITIVE_INFINITY): RunRenderer {
   let tracker: ProgressTracker | undefined
   let getOutlineLines: ReturnType<typeof createOutline> | undefined
   const waits = createLongWaitWatcher()
 
   const printLine = (text: string, indent = ''): void =>
-    write(`${wrapText(toPrintableLine(text), columns, indent).join('\n')}\n`)
+    write(`${wrapText(toPrintableLine(text), maxColumns, indent).join('\n')}\n`)
   const printAt = (timestamp: string, lines: readonly string[]): void => {
     for (const line of lines) printLine(`${timestamp.slice(11, 19)} ${line}`, ' '.repeat(11))
   }
@@ -53,19 +53,19 @@ export function createPlainRenderer(write: WriteText, columns = Number.POSITIVE_
 
 /** Returns a function that gives the lines for each event, after `tracker` has seen it. Most events have none. */
 function createOutline(tracker: ProgressTracker, startedAt: number): (event: TimestampedRunEvent) => readonly string[] {
-  const { state, titles, timeLeft } = tracker
+  const { state, labels, timeLeftEstimator } = tracker
   const { stages } = state.plan
   const isStageOver = ({ parts }: Stage): boolean => parts.every(part => isPartOver(part, tracker))
-  const openStages = new Set(stages.filter(stage => !isStageOver(stage)))
+  const unfinishedStages = new Set(stages.filter(stage => !isStageOver(stage)))
   const findRolling = (partId: PartId) => listRollingParts(state.plan).find(({ id }) => id === partId)
   const nodeStarts = new Map<NodeName, number>()
   let stageStartMs = startedAt
   let failedCount = 0
 
   function describeEndedStages(nowMs: number): readonly string[] {
-    return [...openStages].filter(isStageOver).map(stage => {
+    return [...unfinishedStages].filter(isStageOver).map(stage => {
       const durationText = formatRoughDuration((nowMs - stageStartMs) / 1000)
-      openStages.delete(stage)
+      unfinishedStages.delete(stage)
       stageStartMs = nowMs
       return getStageStatusMarks([stage], tracker)[0] === 'done'
         ? `+ ${stage.title} (${durationText})`
@@ -76,7 +76,7 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
   return event => {
     const eventMs = Date.parse(event.at)
     const since = (startMs = startedAt): string => formatRoughDuration((eventMs - startMs) / 1000)
-    const node = 'part' in event ? titles.get(event.part)?.lane?.node : undefined
+    const node = 'part' in event ? labels.get(event.part)?.lane?.node : undefined
     switch (event.event) {
       case 'lane-started':
         nodeStarts.set(event.node, eventMs)
@@ -85,14 +85,14 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
         const rollingPart = findRolling(event.rolling)
         // Nodes that go all at once share the line of their stage.
         if (!rollingPart || rollingPart.order === 'any') return describeEndedStages(eventMs)
-        const progress = `${rollingPart.title}: ${timeLeft.formatProgress(rollingPart, eventMs)}`
+        const progress = `${rollingPart.title}: ${timeLeftEstimator.formatProgress(rollingPart, eventMs)}`
         return [`+ ${event.node} (${since(nodeStarts.get(event.node))}). ${progress}`, ...describeEndedStages(eventMs)]
       }
       case 'lane-stopped': {
         // If the run stops because of it, its error gives the reason.
         const endsRun = ++failedCount === 1 && findRolling(event.rolling)?.budget.failures === 0 && !tracker.stopMessage
         if (!endsRun) return [formatWarning(event.stop.reason, event.node)]
-        return [`! ${event.node} has failed at "${titles.get(event.stop.part)?.title}"`]
+        return [`! ${event.node} has failed at "${labels.get(event.stop.part)?.title}"`]
       }
       case 'node-dropped':
         return [`! ${event.node} ${describeDroppedNode(event)}`, ...describeEndedStages(eventMs)]
@@ -105,11 +105,11 @@ function createOutline(tracker: ProgressTracker, startedAt: number): (event: Tim
       case 'stopping':
         return [formatWarning(event.text)]
       case 'run-finished':
-        return [...describeEndedStages(eventMs), `It took ${since(tracker.begunAt)}`]
+        return [...describeEndedStages(eventMs), `It took ${since(tracker.runStartMs)}`]
       case 'run-paused':
-        return [`Paused ${since(tracker.begunAt)} after the start`]
+        return [`Paused ${since(tracker.runStartMs)} after the start`]
       case 'run-failed':
-        return [`Failed ${since(tracker.begunAt)} after the start`]
+        return [`Failed ${since(tracker.runStartMs)} after the start`]
       default:
         return []
     }

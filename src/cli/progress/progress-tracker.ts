@@ -12,106 +12,106 @@ import { findWarning, formatWarning } from './warnings.ts'
 interface PartStatus {
   readonly text: string
   /** The time of the report, in milliseconds since the epoch. */
-  readonly timeMs: number
+  readonly reportedAtMs: number
   /** The seconds that remained until the gate's timeout at the time of the report. */
-  readonly secondsLeft?: number
+  readonly secondsToTimeout?: number
 }
 
 export interface ProgressTracker {
   readonly state: RunState
-  readonly titles: ReadonlyMap<PartId, PlanPartLabel>
+  readonly labels: ReadonlyMap<PartId, PlanPartLabel>
   /** The start of the run, in milliseconds since the epoch. */
-  readonly begunAt: number
-  readonly startTimes: ReadonlyMap<PartId, number>
+  readonly runStartMs: number
+  readonly startMsByStep: ReadonlyMap<PartId, number>
   /** The latest status of each running part and each waiting `rolling`. */
   readonly statuses: ReadonlyMap<PartId, PartStatus>
   /** The step or gate that each active node last reported on, by the id of the `rolling` part and by node. */
-  readonly partByNode: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
-  readonly timeLeft: TimeLeftEstimator
+  readonly lastPartByNode: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
+  readonly timeLeftEstimator: TimeLeftEstimator
   /** The message to show once the operator has asked the run to stop. */
   readonly stopMessage: string | undefined
   /** Each warning once, since a check may be asked several times. */
   readonly warnings: readonly string[]
   /** The time spent in each stage, without pauses. */
-  readonly stageMs: ReadonlyMap<string, number>
+  readonly msByStage: ReadonlyMap<string, number>
   handleEvent(event: TimestampedRunEvent): void
 }
 
 export function createProgressTracker(first: Extract<TimestampedRunEvent, { event: 'run-started' }>): ProgressTracker {
   const { state, applyEvent } = createRunStateTracker(createInitialRunState(first))
-  const titles = getPartLabels(first.plan)
-  const startTimes = new Map<PartId, number>()
-  const statuses = new Map<PartId, PartStatus>()
-  const partByNode = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
-  const estimator = createTimeLeftEstimator()
-  estimator.handleEvent(first)
+  const labels = getPartLabels(first.plan)
+  const startMsByStep = new Map<PartId, number>()
+  const statusByPart = new Map<PartId, PartStatus>()
+  const lastPartByNode = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
+  const timeLeftEstimator = createTimeLeftEstimator()
+  timeLeftEstimator.handleEvent(first)
   const warnings: string[] = []
-  const stageMs = new Map<string, number>()
+  const msByStage = new Map<string, number>()
   let lastEventMs = Date.parse(first.at)
-  let stoppingText: string | undefined
+  let stopMessage: string | undefined
 
   const noteCurrentPart = (partId: PartId): void => {
-    const lane = titles.get(partId)?.lane
-    if (lane) partByNode.get(lane.rolling)?.set(lane.node, partId)
+    const lane = labels.get(partId)?.lane
+    if (lane) lastPartByNode.get(lane.rolling)?.set(lane.node, partId)
   }
   const noteWarning = (event: TimestampedRunEvent): void => {
     const text = findWarning(event)
-    const warningLine = text && formatWarning(text, 'part' in event ? titles.get(event.part)?.lane?.node : undefined)
+    const warningLine = text && formatWarning(text, 'part' in event ? labels.get(event.part)?.lane?.node : undefined)
     if (warningLine && !warnings.includes(warningLine)) warnings.push(warningLine)
   }
   const endPart = (partId: PartId): void => {
     noteCurrentPart(partId)
-    startTimes.delete(partId)
-    statuses.delete(partId)
+    startMsByStep.delete(partId)
+    statusByPart.delete(partId)
   }
 
   return {
     state,
-    titles,
-    begunAt: Date.parse(first.at),
-    startTimes,
-    statuses,
-    partByNode,
-    timeLeft: estimator,
+    labels,
+    runStartMs: Date.parse(first.at),
+    startMsByStep,
+    statuses: statusByPart,
+    lastPartByNode,
+    timeLeftEstimator,
     warnings,
-    stageMs,
+    msByStage,
     get stopMessage() {
-      return stoppingText
+      return stopMessage
     },
     handleEvent(event) {
       const eventMs = Date.parse(event.at)
-      estimator.handleEvent(event)
+      timeLeftEstimator.handleEvent(event)
       noteWarning(event)
-      const stageId = titles.get('part' in event ? event.part : 'rolling' in event ? event.rolling : '')?.stage
+      const stageId = labels.get('part' in event ? event.part : 'rolling' in event ? event.rolling : '')?.stage
       // An operator's decision comes after a pause.
-      if (stageId && !('by' in event)) stageMs.set(stageId, (stageMs.get(stageId) ?? 0) + eventMs - lastEventMs)
+      if (stageId && !('by' in event)) msByStage.set(stageId, (msByStage.get(stageId) ?? 0) + eventMs - lastEventMs)
       lastEventMs = eventMs
       switch (event.event) {
         case 'said':
           noteCurrentPart(event.part)
-          statuses.set(event.part, { text: event.text, timeMs: eventMs })
+          statusByPart.set(event.part, { text: event.text, reportedAtMs: eventMs })
           return
         case 'gate-asked': {
           noteCurrentPart(event.part)
           const { well, saw } = event.verdict
-          const text = well ? `healthy so far: ${saw}` : `waiting: ${describeFinding(event.verdict)}`
-          statuses.set(event.part, { text, timeMs: eventMs, secondsLeft: event.secondsLeft })
+          const statusText = well ? `healthy so far: ${saw}` : `waiting: ${describeFinding(event.verdict)}`
+          statusByPart.set(event.part, { text: statusText, reportedAtMs: eventMs, secondsToTimeout: event.secondsLeft })
           return
         }
         case 'waiting':
-          statuses.set(event.part, { text: event.text, timeMs: eventMs })
+          statusByPart.set(event.part, { text: event.text, reportedAtMs: eventMs })
           return
         case 'stopping':
-          stoppingText = event.text
+          stopMessage = event.text
           return
         case 'run-resumed':
-          stoppingText = undefined
-          statuses.clear()
+          stopMessage = undefined
+          statusByPart.clear()
           warnings.length = 0
           break
         case 'step-started':
           noteCurrentPart(event.part)
-          startTimes.set(event.part, eventMs)
+          startMsByStep.set(event.part, eventMs)
           break
         case 'step-finished':
         case 'step-failed':
@@ -122,11 +122,11 @@ export function createProgressTracker(first: Extract<TimestampedRunEvent, { even
           break
         case 'lane-started':
         case 'soaked':
-          statuses.delete(event.rolling)
+          statusByPart.delete(event.rolling)
           break
         case 'lane-finished':
         case 'lane-stopped':
-          partByNode.get(event.rolling)?.delete(event.node)
+          lastPartByNode.get(event.rolling)?.delete(event.node)
           break
       }
       applyEvent(event)

@@ -15,7 +15,7 @@ import type { ProgressTracker } from './progress-tracker.ts'
 import { appendDetailsToTitle } from './titles.ts'
 
 export interface ProgressScreenContent {
-  readonly head: readonly string[]
+  readonly header: readonly string[]
   readonly rows: readonly ScreenRow[]
   readonly foot: readonly string[]
 }
@@ -32,17 +32,17 @@ const cutToOneLine = (line: string): string => (line.length > 78 ? `${line.slice
  */
 export function buildProgressScreenContent(
   tracker: ProgressTracker,
-  height: number,
-  now: number,
+  heightInLines: number,
+  nowMs: number,
 ): ProgressScreenContent {
-  const { state, begunAt } = tracker
+  const { state, runStartMs } = tracker
   const stageMarks = getStageStatusMarks(state.plan.stages, tracker)
-  const elapsedText = formatRoughDuration((now - begunAt) / 1000)
-  const head = [state.plan.title, `run ${state.run}, started ${elapsedText} ago`]
+  const elapsedText = formatRoughDuration((nowMs - runStartMs) / 1000)
+  const header = [state.plan.title, `run ${state.run}, started ${elapsedText} ago`]
   // The last frame has no limit, and so has room for all warnings.
-  const warnings = Number.isFinite(height) ? tracker.warnings.slice(-maxLiveWarnings) : tracker.warnings
+  const warnings = Number.isFinite(heightInLines) ? tracker.warnings.slice(-maxLiveWarnings) : tracker.warnings
   const foot = [
-    ...warnings.map(warning => (Number.isFinite(height) ? cutToOneLine(warning) : warning)),
+    ...warnings.map(warning => (Number.isFinite(heightInLines) ? cutToOneLine(warning) : warning)),
     ...buildFooter(tracker, elapsedText),
   ]
 
@@ -53,23 +53,23 @@ export function buildProgressScreenContent(
     return getPauseOrFailureReason(state) ? parts.filter(part => addsToError(part, tracker)) : parts
   })
   const reservedLineCount = 3 // Lines reserved for the running part's state, the reason why the next node waits, and a two-line footer.
-  const otherLineCount = head.length + foot.length + stageMarks.length + shownParts.flat().length + reservedLineCount
-  const laneLineLimit = Math.min(maxLaneLines, Math.max(2, height - otherLineCount - 1))
+  const otherLineCount = header.length + foot.length + stageMarks.length + shownParts.flat().length + reservedLineCount
+  const laneLineLimit = Math.min(maxLaneLines, Math.max(2, heightInLines - otherLineCount - 1))
 
   const rows = state.plan.stages.map(({ id, title }, stageIndex): ScreenRow => {
     const mark = stageMarks[stageIndex] ?? 'not-begun'
     const stageParts = shownParts[stageIndex] ?? []
-    const isCurrent = mark === 'under-way'
+    const isCurrentStage = mark === 'under-way'
     return {
       mark,
-      lines: [mark === 'done' ? `${title} (${formatRoughDuration((tracker.stageMs.get(id) ?? 0) / 1000)})` : title],
-      rows: partRows(stageParts, tracker, { isCurrent, lines: laneLineLimit, now }),
+      lines: [mark === 'done' ? `${title} (${formatRoughDuration((tracker.msByStage.get(id) ?? 0) / 1000)})` : title],
+      rows: partRows(stageParts, tracker, { isCurrent: isCurrentStage, maxLaneLines: laneLineLimit, nowMs }),
     }
   })
-  if (isRunInProgress(state)) return { head, rows, foot }
+  if (isRunInProgress(state)) return { header, rows, foot }
   // The result that follows names the run.
   const hasStopped = getPauseOrFailureReason(state) !== undefined
-  return { head: [], rows: rows.filter(({ mark }) => !hasStopped || mark === 'stopped' || mark === 'stands'), foot }
+  return { header: [], rows: rows.filter(({ mark }) => !hasStopped || mark === 'stopped' || mark === 'stands'), foot }
 }
 
 /** True for a part that may still be running, and for one with an unfinished node that the error is not about. */
@@ -86,8 +86,8 @@ function addsToError(part: PlanPart, tracker: ProgressTracker): boolean {
 interface RowLayout {
   readonly isCurrent: boolean
   /** The number of lines available for lanes. */
-  readonly lines: number
-  readonly now: number
+  readonly maxLaneLines: number
+  readonly nowMs: number
 }
 
 function partRows(parts: readonly PlanPart[], tracker: ProgressTracker, layout: RowLayout): readonly ScreenRow[] {
@@ -102,9 +102,9 @@ function partRow(part: PlanPart, mark: StatusMark, tracker: ProgressTracker, lay
     case 'during':
       return duringRow(part, mark, tracker, layout)
     case 'step':
-      return { mark, lines: stepLines(part, mark, tracker, layout.now), rows: [] }
+      return { mark, lines: stepLines(part, mark, tracker, layout.nowMs), rows: [] }
     case 'gate':
-      return { mark, lines: gateLines(part, mark, tracker, layout.now), rows: [] }
+      return { mark, lines: gateLines(part, mark, tracker, layout.nowMs), rows: [] }
   }
 }
 

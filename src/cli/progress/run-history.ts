@@ -25,42 +25,42 @@ export interface RunPause extends Period {
 }
 
 interface SlowCheck {
-  readonly where: string
-  readonly title: string
-  readonly saw: string
+  readonly nodeOrStage: string
+  readonly checkTitle: string
+  readonly lastObservation: string
   /** The time spent waiting for the check, in seconds. */
-  readonly tookSeconds: number
+  readonly waitSeconds: number
   readonly outcome: 'passed' | 'overridden' | 'not passed'
 }
 
 export interface RunTimeline {
   /** The time spans of each node, in order of start. Work that belongs to no node is listed under its stage. */
-  readonly tracks: ReadonlyMap<string, readonly Span[]>
+  readonly spansByTrack: ReadonlyMap<string, readonly Span[]>
   readonly pauses: readonly RunPause[]
   /** The checks that did not pass on the first try. */
-  readonly checks: readonly SlowCheck[]
-  readonly passedAtOnce: number
+  readonly slowChecks: readonly SlowCheck[]
+  readonly firstTryPassCount: number
 }
 
 export function buildRunTimeline(startEvent: Started, events: readonly JournaledEvent[]): RunTimeline {
   const partLabels = getPartLabels(startEvent.plan)
   const stageTitleById = new Map(startEvent.plan.stages.map(({ id, title }) => [id, title]))
-  const tracks = new Map<string, Span[]>()
+  const spansByTrack = new Map<string, Span[]>()
   const pauses: RunPause[] = []
-  const checks: SlowCheck[] = []
+  const slowChecks: SlowCheck[] = []
   const startMsByStep = new Map<PartId, number>()
   const openGates = new Map<PartId, { readonly startMs: number; readonly saw: string }>()
-  let passedAtOnce = 0
-  let lastStop: { readonly stop: RunStopReason; readonly timeMs: number } | undefined
+  let firstTryPassCount = 0
+  let lastStop: { readonly stopReason: RunStopReason; readonly timeMs: number } | undefined
   let lastEventMs = Date.parse(startEvent.at)
 
   const getLabel = (partId: PartId) => {
     const { title, stage, lane } = partLabels.get(partId) ?? { title: partId, stage: '' }
-    return { title, where: lane?.node ?? stageTitleById.get(stage) ?? stage }
+    return { checkTitle: title, nodeOrStage: lane?.node ?? stageTitleById.get(stage) ?? stage }
   }
   const addSpan = (partId: PartId, kind: Span['kind'], from: number, to: number) => {
-    const { title, where } = getLabel(partId)
-    tracks.set(where, [...(tracks.get(where) ?? []), { kind, title, from, to }])
+    const { checkTitle, nodeOrStage } = getLabel(partId)
+    spansByTrack.set(nodeOrStage, [...(spansByTrack.get(nodeOrStage) ?? []), { kind, title: checkTitle, from, to }])
   }
   const endStep = (partId: PartId, spanKind: Span['kind'], stepEndMs: number) => {
     const stepStartMs = startMsByStep.get(partId)
@@ -70,68 +70,68 @@ export function buildRunTimeline(startEvent: Started, events: readonly Journaled
   const endGate = (partId: PartId, outcome: SlowCheck['outcome'], gateEndMs: number, observation?: string) => {
     const openGate = openGates.get(partId)
     if (openGate) addSpan(partId, outcome === 'passed' ? 'waiting' : 'failed', openGate.startMs, gateEndMs)
-    const tookSeconds = (gateEndMs - (openGate?.startMs ?? gateEndMs)) / 1000
-    checks.push({ ...getLabel(partId), saw: observation ?? openGate?.saw ?? '', tookSeconds, outcome })
+    const waitSeconds = (gateEndMs - (openGate?.startMs ?? gateEndMs)) / 1000
+    slowChecks.push({ ...getLabel(partId), lastObservation: observation ?? openGate?.saw ?? '', waitSeconds, outcome })
     openGates.delete(partId)
   }
   const endOpenGates = (gateEndMs: number) => {
     for (const partId of [...openGates.keys()]) endGate(partId, 'not passed', gateEndMs)
   }
   const endPause = (pauseEndMs: number, endedBy: string | undefined) => {
-    pauses.push({ from: lastStop?.timeMs ?? lastEventMs, to: pauseEndMs, stop: lastStop?.stop, endedBy })
+    pauses.push({ from: lastStop?.timeMs ?? lastEventMs, to: pauseEndMs, stop: lastStop?.stopReason, endedBy })
     lastStop = undefined
   }
 
   for (const event of events) {
-    const timeMs = Date.parse(event.at)
+    const eventMs = Date.parse(event.at)
     switch (event.event) {
       case 'step-started':
-        startMsByStep.set(event.part, timeMs)
+        startMsByStep.set(event.part, eventMs)
         break
       case 'step-finished':
       case 'resolved':
-        endStep(event.part, 'working', timeMs)
+        endStep(event.part, 'working', eventMs)
         break
       case 'step-failed':
-        endStep(event.part, 'failed', timeMs)
+        endStep(event.part, 'failed', eventMs)
         break
       case 'gate-unwell':
-        openGates.set(event.part, { startMs: openGates.get(event.part)?.startMs ?? timeMs, saw: event.verdict.saw })
+        openGates.set(event.part, { startMs: openGates.get(event.part)?.startMs ?? eventMs, saw: event.verdict.saw })
         break
       case 'gate-passed':
-        if (!event.verdict.well) endGate(event.part, 'overridden', timeMs, event.verdict.saw)
-        else if (openGates.has(event.part)) endGate(event.part, 'passed', timeMs, event.verdict.saw)
-        else passedAtOnce++
+        if (!event.verdict.well) endGate(event.part, 'overridden', eventMs, event.verdict.saw)
+        else if (openGates.has(event.part)) endGate(event.part, 'passed', eventMs, event.verdict.saw)
+        else firstTryPassCount++
         break
       case 'lane-finished': {
         // Even checks that pass at once must stay healthy for a while, so show that time as waiting.
-        const nodeSpans = tracks.get(event.node)
-        const from = nodeSpans?.at(-1)?.to ?? timeMs
-        if (from < timeMs) nodeSpans?.push({ kind: 'waiting', title: 'Checks', from, to: timeMs })
+        const nodeSpans = spansByTrack.get(event.node)
+        const waitStartMs = nodeSpans?.at(-1)?.to ?? eventMs
+        if (waitStartMs < eventMs) nodeSpans?.push({ kind: 'waiting', title: 'Checks', from: waitStartMs, to: eventMs })
         break
       }
       case 'lane-stopped':
-        if (openGates.has(event.stop.part)) endGate(event.stop.part, 'not passed', timeMs)
+        if (openGates.has(event.stop.part)) endGate(event.stop.part, 'not passed', eventMs)
         break
       case 'run-paused':
       case 'run-failed':
-        endOpenGates(timeMs)
-        lastStop = { stop: event.stop, timeMs }
+        endOpenGates(eventMs)
+        lastStop = { stopReason: event.stop, timeMs: eventMs }
         break
       case 'run-resumed':
         endOpenGates(lastEventMs)
-        endPause(timeMs, `${event.by.user} on ${event.by.host}`)
+        endPause(eventMs, `${event.by.user} on ${event.by.host}`)
         break
       case 'run-abandoned':
-        if (lastStop) endPause(timeMs, event.by)
+        if (lastStop) endPause(eventMs, event.by)
         break
     }
-    lastEventMs = timeMs
+    lastEventMs = eventMs
   }
   for (const partId of [...startMsByStep.keys()]) endStep(partId, 'working', lastEventMs)
   endOpenGates(lastEventMs)
   if (lastStop) endPause(lastEventMs, undefined)
-  return { tracks, pauses, checks, passedAtOnce }
+  return { spansByTrack, pauses, slowChecks, firstTryPassCount }
 }
 
 /** Returns a scale that maps a time to a position from 0 to 1, leaving out the pauses. */

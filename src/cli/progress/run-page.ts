@@ -23,31 +23,31 @@ const maxLogEvents = 5000
  * Returns the HTML report of a run. `status` is the run's state in one word.
  * @throws if the first event is not `run-started`
  */
-export function renderRunReportHtml(events: readonly JournaledEvent[], state: RunState, status: string): string {
+export function renderRunReportHtml(events: readonly JournaledEvent[], state: RunState, statusWord: string): string {
   const [firstEvent] = events
   if (firstEvent?.event !== 'run-started') throw new Error('a journal begins with run-started')
   const { plan, drivers } = state
-  const from = Date.parse(firstEvent.at)
-  const to = Date.parse(events.at(-1)?.at ?? firstEvent.at)
+  const startMs = Date.parse(firstEvent.at)
+  const endMs = Date.parse(events.at(-1)?.at ?? firstEvent.at)
   const runTimeline = buildRunTimeline(firstEvent, events)
-  const { seconds } = createTimeScaleWithoutPauses({ from, to }, runTimeline.pauses)
+  const { seconds } = createTimeScaleWithoutPauses({ from: startMs, to: endMs }, runTimeline.pauses)
   const operators = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
   return htmlPage(
-    `${plan.title} (${status})`,
+    `${plan.title} (${statusWord})`,
     html`<h1>${plan.title}</h1>
-<p class="${status === 'finished' ? 'good' : 'bad'}"><b>${status}</b></p>
+<p class="${statusWord === 'finished' ? 'good' : 'bad'}"><b>${statusWord}</b></p>
 ${describeNodeProgress(state).map(progressLine => html`<p>${progressLine}</p>`)}
 ${stopBox(state)}
 ${htmlDefinitionList([
   ['Cluster', [`${plan.cluster.name} (${plan.cluster.id})`]],
   ['Run', [state.run]],
   ['Run by', [operators.join(', ')]],
-  ['Started', [formatUtcTime(from)]],
-  ['Last event', [formatUtcTime(to)]],
+  ['Started', [formatUtcTime(startMs)]],
+  ['Last event', [formatUtcTime(endMs)]],
   ['Took', [`${formatRoughDuration(seconds)}${runTimeline.pauses.length > 0 ? ', without pauses' : ''}`]],
 ])}
 <h2>Timeline</h2>
-${timeline(runTimeline, { from, to }, notStarted(state))}
+${timeline(runTimeline, { from: startMs, to: endMs }, notStarted(state))}
 <h2>Pauses</h2>
 ${pauseTable(runTimeline.pauses)}
 <h2>Decisions</h2>
@@ -60,7 +60,7 @@ ${log(events, state)}`,
 }
 
 const formatUtcTime = (timeMs: number): string => `${new Date(timeMs).toISOString().slice(0, 19).replace('T', ' ')} UTC`
-const orNone = (rows: readonly unknown[], table: Html): Html => (rows.length > 0 ? table : html`<p>None.</p>`)
+const orNone = (rows: readonly unknown[], tableHtml: Html): Html => (rows.length > 0 ? tableHtml : html`<p>None.</p>`)
 
 function stopBox({ status }: RunState): Html {
   if (status.is === 'abandoned') return html`<div class="box bad">${status.by} gave up the run: ${status.reason}</div>`
@@ -75,19 +75,19 @@ const notStarted = ({ rollings }: RunState): readonly string[] =>
   )
 
 function timeline(
-  { tracks, pauses }: RunTimeline,
-  period: { readonly from: number; readonly to: number },
+  { spansByTrack, pauses }: RunTimeline,
+  runPeriod: { readonly from: number; readonly to: number },
   unstartedNodes: readonly string[],
 ): Html {
-  const { place, seconds } = createTimeScaleWithoutPauses(period, pauses)
+  const { place, seconds } = createTimeScaleWithoutPauses(runPeriod, pauses)
   const formatPercent = (fraction: number): string => `${(fraction * 100).toFixed(2)}%`
   // Only numbers that we computed go into the style attribute.
-  const renderMark = (className: string, startMs: number, endMs: number, tooltip: string): Html =>
+  const renderBar = (className: string, startMs: number, endMs: number, tooltip: string): Html =>
     html`<i class="${className}" style="left:${formatPercent(place(startMs))};width:${formatPercent(place(endMs) - place(startMs))}" title="${tooltip}"></i>`
-  const pauseMarks = pauses.map(({ from }) => renderMark('pause', from, from, 'paused'))
-  const trackRows = [...tracks].map(([trackName, spans]) => {
+  const pauseMarks = pauses.map(({ from }) => renderBar('pause', from, from, 'paused'))
+  const trackRows = [...spansByTrack].map(([trackName, spans]) => {
     const bars = spans.map(({ kind, from, to, title }) =>
-      renderMark(kind, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
+      renderBar(kind, from, to, `${title}: ${formatRoughDuration((to - from) / 1000)}, from ${formatUtcTime(from)}`),
     )
     return html`<div class="track"><span>${trackName}</span><span class="bar">${[...bars, ...pauseMarks]}</span></div>`
   })
@@ -125,7 +125,7 @@ function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): H
     const partLabel = partLabels.get(partId)
     return partLabel?.lane ? `${partLabel.lane.node}: ${partLabel.title}` : (partLabel?.title ?? partId)
   }
-  const decisionRows = events.flatMap((event): readonly (readonly string[])[] => {
+  const operatorDecisionRows = events.flatMap((event): readonly (readonly string[])[] => {
     const timeText = formatUtcTime(Date.parse(event.at))
     switch (event.event) {
       case 'overridden':
@@ -152,19 +152,19 @@ function decisionTable(events: readonly JournaledEvent[], { plan }: RunState): H
     }
   })
   const riskRows = plan.accepted.map(({ what, by, reason }) => ['before the start', by, `accepted: ${what}`, reason])
-  const rows = [...riskRows, ...decisionRows]
+  const rows = [...riskRows, ...operatorDecisionRows]
   return orNone(rows, htmlTable(['when', 'who', 'what', 'reason'], rows))
 }
 
-function checkTable({ checks, passedAtOnce }: RunTimeline): Html {
-  const rows = checks.map(({ where, title, saw, tookSeconds, outcome }) => [
-    where,
-    title,
-    saw,
-    formatRoughDuration(tookSeconds),
+function checkTable({ slowChecks, firstTryPassCount }: RunTimeline): Html {
+  const rows = slowChecks.map(({ nodeOrStage, checkTitle, lastObservation, waitSeconds, outcome }) => [
+    nodeOrStage,
+    checkTitle,
+    lastObservation,
+    formatRoughDuration(waitSeconds),
     outcome,
   ])
-  const passedText = `${passedAtOnce} passed at once.`
+  const passedText = `${firstTryPassCount} passed at once.`
   if (rows.length === 0) return html`<p>${passedText}</p>`
   return html`<p>${passedText} ${rows.length} had to wait:</p>
 ${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
@@ -172,15 +172,15 @@ ${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
 
 function log(events: readonly JournaledEvent[], { run, plan }: RunState): Html {
   const partLabels = getPartLabels(plan)
-  const lines = events.slice(-maxLogEvents).flatMap(event => {
+  const logLines = events.slice(-maxLogEvents).flatMap(event => {
     const answer = describeRunEvent(event, partLabels)
     return answer
-      ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.scope.padEnd(16)} ${toPrintableLine(answer.text)}`]
+      ? [`${event.at.slice(0, 19).replace('T', ' ')} ${answer.nodeOrStage.padEnd(16)} ${toPrintableLine(answer.text)}`]
       : []
   })
   const caption =
     events.length > maxLogEvents
       ? `The last ${maxLogEvents} events. All of them: dcosctl run log ${run}`
       : 'Times are UTC.'
-  return html`<details open><summary>${events.length} events</summary><p class="dim">${caption}</p><pre>${lines.join('\n')}</pre></details>`
+  return html`<details open><summary>${events.length} events</summary><p class="dim">${caption}</p><pre>${logLines.join('\n')}</pre></details>`
 }

@@ -13,10 +13,10 @@ import { createWriterIgnoringStreamErrors } from './stream-failure.ts'
 /** The clock and the environment variables, which tests replace. */
 export interface ScreenEnvironment {
   now(): Date
-  readonly environment: NodeJS.ProcessEnv
+  readonly envVariables: NodeJS.ProcessEnv
 }
 
-const realEnvironment: ScreenEnvironment = { now: () => new Date(), environment: process.env }
+const realEnvironment: ScreenEnvironment = { now: () => new Date(), envVariables: process.env }
 
 /** The final frame scrolls like ordinary text, so it needs no height limit. */
 const unlimitedHeight = Number.POSITIVE_INFINITY
@@ -27,11 +27,11 @@ const unlimitedHeight = Number.POSITIVE_INFINITY
  */
 export function createScreenRenderer(
   stream: NodeJS.WriteStream,
-  { now, environment }: ScreenEnvironment = realEnvironment,
+  { now, envVariables }: ScreenEnvironment = realEnvironment,
 ): RunRenderer {
   let startEvent: Extract<TimestampedRunEvent, { event: 'run-started' }> | undefined
   let tracker: ProgressTracker | undefined
-  let pendingDraw: Promise<void> | undefined
+  let liveRenderPromise: Promise<void> | undefined
   let displayMode: 'drawn' | 'lines' | 'gone' | 'closed' = 'drawn'
   const write = createWriterIgnoringStreamErrors(stream)
   const fallbackRenderer = createLogRenderer(write)
@@ -40,11 +40,11 @@ export function createScreenRenderer(
     new ProgressScreen(
       stream,
       {
-        colours: stream.hasColors(16, environment),
+        hasColours: stream.hasColors(16, envVariables),
         getContent: () =>
           tracker
             ? buildProgressScreenContent(tracker, isFinal ? unlimitedHeight : stream.rows, now().getTime())
-            : { head: [], rows: [], foot: [] },
+            : { header: [], rows: [], foot: [] },
         onError: drawLines,
       },
       isFinal,
@@ -74,9 +74,9 @@ export function createScreenRenderer(
   }
 
   function draw(): void {
-    if (pendingDraw || !tracker) return
+    if (liveRenderPromise || !tracker) return
     process.once('exit', showCursor)
-    pendingDraw = liveScreen.render().catch(drawLines)
+    liveRenderPromise = liveScreen.render().catch(drawLines)
   }
 
   return {
@@ -91,10 +91,10 @@ export function createScreenRenderer(
       draw()
     },
     async close() {
-      await pendingDraw
+      await liveRenderPromise
       process.off('exit', showCursor)
       liveScreen.end()
-      if (displayMode !== 'drawn' || !pendingDraw) return
+      if (displayMode !== 'drawn' || !liveRenderPromise) return
       try {
         const finalScreen = createScreen(true)
         await finalScreen.render()

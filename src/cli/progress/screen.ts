@@ -46,7 +46,7 @@ const emptyScreen = '\u001b[2J\u001b[H'
 const unlimitedWidth = Number.POSITIVE_INFINITY
 
 export interface ProgressScreenOptions {
-  readonly colours: boolean
+  readonly hasColours: boolean
   /** Called before each frame. */
   getContent(): ProgressScreenContent
   /** Called when drawing fails. Drawing is not tried again. */
@@ -57,10 +57,10 @@ export class ProgressScreen extends DefaultRenderer {
   readonly #tasks: ListrDefaultRendererTask[]
   readonly #stream: NodeJS.WriteStream
   readonly #options: ProgressScreenOptions
-  #columns: number
-  readonly #isLast: boolean
+  #lastColumnCount: number
+  readonly #isFinal: boolean
   #isDrawn = false
-  #debugLines: ReturnType<typeof bufferDebugLines> | undefined
+  #debugBuffer: ReturnType<typeof bufferDebugLines> | undefined
 
   /**
    * If `isFinal` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the width,
@@ -77,35 +77,35 @@ export class ProgressScreen extends DefaultRenderer {
         spinner: new SlowSpinner(),
         logger: new ListrLogger({ useIcons: true, processOutput: new Terminal(stream, stream) }),
         icon: screenIcons,
-        color: createIconColours(options.colours),
+        color: createIconColours(options.hasColours),
       },
       new ListrEventManager(),
     )
     this.#tasks = listrTasks
     this.#stream = stream
     this.#options = options
-    this.#isLast = isFinal
-    this.#columns = stream.columns
+    this.#isFinal = isFinal
+    this.#lastColumnCount = stream.columns
   }
 
   override async render(): Promise<void> {
     await super.render()
     this.#isDrawn = true
-    this.#debugLines = bufferDebugLines()
+    this.#debugBuffer = bufferDebugLines()
   }
 
   /** Stops drawing and prints the buffered debug lines. Safe to call more than once. */
   override end(): void {
     if (this.#isDrawn) super.end()
     this.#isDrawn = false
-    this.#debugLines?.release()
+    this.#debugBuffer?.release()
   }
 
   override update(): void {
     try {
-      if (this.#stream.columns !== this.#columns) this.#stream.write(emptyScreen)
-      this.#columns = this.#stream.columns
-      this.#printAbove(this.#debugLines?.take() ?? '')
+      if (this.#stream.columns !== this.#lastColumnCount) this.#stream.write(emptyScreen)
+      this.#lastColumnCount = this.#stream.columns
+      this.#printAbove(this.#debugBuffer?.take() ?? '')
       super.update()
     } catch (error) {
       this.#options.onError(error)
@@ -118,17 +118,17 @@ export class ProgressScreen extends DefaultRenderer {
    */
   #printAbove(text: string): void {
     if (text === '') return
-    const updater: { clear(): void } = Reflect.get(this, 'updater')
-    updater.clear()
+    const logUpdate: { clear(): void } = Reflect.get(this, 'updater')
+    logUpdate.clear()
     this.#stream.write(text)
   }
 
   override create(renderOptions?: Parameters<DefaultRenderer['create']>[0]): string {
-    const { head, rows, foot }: ProgressScreenContent = this.#options.getContent()
-    updateListrTasksFromRows(this.#tasks, rows, this.#isLast ? this.#stream.columns - 6 : unlimitedWidth)
+    const { header, rows, foot }: ProgressScreenContent = this.#options.getContent()
+    updateListrTasksFromRows(this.#tasks, rows, this.#isFinal ? this.#stream.columns - 6 : unlimitedWidth)
     const line = (text: string): string[] => this.format(toPrintableLine(text), '', 0)
     const wrapLine = (text: string): string[] => wrapText(toPrintableLine(text), this.#stream.columns - 2).flatMap(line)
-    return [...head.flatMap(line), super.create(renderOptions), ...foot.flatMap(wrapLine)].join('\n')
+    return [...header.flatMap(line), super.create(renderOptions), ...foot.flatMap(wrapLine)].join('\n')
   }
 }
 
@@ -171,16 +171,16 @@ const taskStateByMark: { readonly [M in StatusMark]: ListrTaskState } = {
 function updateListrTasksFromRows(
   tasks: ListrDefaultRendererTask[],
   rows: readonly ScreenRow[],
-  columns: number,
+  maxColumns: number,
 ): void {
   tasks.length = Math.min(tasks.length, rows.length)
   rows.forEach(({ mark, lines, rows: childRows }, index) => {
-    const task = tasks[index] ?? newTask()
-    tasks[index] = task
-    task.title = lines.flatMap(line => wrapText(toPrintableLine(line), columns)).join('\n')
-    task.state = taskStateByMark[mark]
-    task.subtasks ??= []
-    updateListrTasksFromRows(task.subtasks, childRows, columns - 2)
+    const listrTask = tasks[index] ?? newTask()
+    tasks[index] = listrTask
+    listrTask.title = lines.flatMap(line => wrapText(toPrintableLine(line), maxColumns)).join('\n')
+    listrTask.state = taskStateByMark[mark]
+    listrTask.subtasks ??= []
+    updateListrTasksFromRows(listrTask.subtasks, childRows, maxColumns - 2)
   })
 }
 

@@ -10,15 +10,15 @@ interface RollingTimes {
   readonly started: Map<NodeName, number>
   readonly failedNodes: Set<NodeName>
   /** Nodes whose work was already done. Their times are left out of the estimate. */
-  readonly onlyChecked: Set<NodeName>
+  readonly checkedOnlyNodes: Set<NodeName>
   /** Nodes on a second try, which may have had little left to do. */
-  readonly retried: Set<NodeName>
-  doneCount: number
+  readonly retriedNodes: Set<NodeName>
+  doneNodeCount: number
   /** The number of nodes that were timed. `tookMs` is their total time. */
   timedCount: number
-  tookMs: number
+  totalMs: number
   slowestMs: number
-  lastFinishedAt: number
+  lastFinishMs: number
   hasSoaked: boolean
 }
 
@@ -29,7 +29,7 @@ export interface TimeLeftEstimator {
   /** Returns text like `about 40 min left`, or undefined if there is no estimate yet or no node is left. */
   formatTimeLeft(rollingPart: RollingPart, nowMs: number): string | undefined
   /** Returns the average time per node in seconds, or undefined if none was timed. */
-  measured(rollingId: PartId): number | undefined
+  getAverageSeconds(rollingId: PartId): number | undefined
   /** Returns the seconds of the slowest node so far, or else the plan's estimate. */
   getSlowestSeconds(rollingId: PartId): number
 }
@@ -37,13 +37,13 @@ export interface TimeLeftEstimator {
 export function createTimeLeftEstimator(): TimeLeftEstimator {
   const timesByRollingId = new Map<PartId, RollingTimes>()
   const getRollingTimes = (rollingId: PartId): RollingTimes => {
-    const nothing = { doneCount: 0, timedCount: 0, tookMs: 0, slowestMs: 0, lastFinishedAt: 0, hasSoaked: false }
+    const zeroCounts = { doneNodeCount: 0, timedCount: 0, totalMs: 0, slowestMs: 0, lastFinishMs: 0, hasSoaked: false }
     const rollingTimes = timesByRollingId.get(rollingId) ?? {
       started: new Map(),
       failedNodes: new Set(),
-      onlyChecked: new Set(),
-      retried: new Set(),
-      ...nothing,
+      checkedOnlyNodes: new Set(),
+      retriedNodes: new Set(),
+      ...zeroCounts,
     }
     timesByRollingId.set(rollingId, rollingTimes)
     return rollingTimes
@@ -54,13 +54,13 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   const findEstimate = (rollingId: PartId) => plan.estimates?.find(({ of }) => of === rollingId)
   const getAverageSeconds = (rollingId: PartId): number | undefined => {
     const times = timesByRollingId.get(rollingId)
-    return times && times.timedCount > 0 ? times.tookMs / times.timedCount / 1000 : undefined
+    return times && times.timedCount > 0 ? times.totalMs / times.timedCount / 1000 : undefined
   }
 
   const formatTimeLeft = (rollingPart: RollingPart, nowMs: number): string | undefined => {
     const times = timesByRollingId.get(rollingPart.id)
-    const laneSeconds = getAverageSeconds(rollingPart.id) ?? findEstimate(rollingPart.id)?.each
-    const seconds = times && laneSeconds !== undefined ? secondsLeft(rollingPart, times, laneSeconds, nowMs) : undefined
+    const nodeSeconds = getAverageSeconds(rollingPart.id) ?? findEstimate(rollingPart.id)?.each
+    const seconds = times && nodeSeconds !== undefined ? secondsLeft(rollingPart, times, nodeSeconds, nowMs) : undefined
     if (seconds === undefined) return undefined
     const laterPartsSeconds = listRollingParts(plan).reduce((sum, otherPart) => {
       const estimate = findEstimate(otherPart.id)
@@ -74,9 +74,9 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   return {
     formatTimeLeft,
     getSlowestSeconds: id => (timesByRollingId.get(id)?.slowestMs ?? 0) / 1000 || (findEstimate(id)?.each ?? 0),
-    measured: getAverageSeconds,
+    getAverageSeconds,
     formatProgress(rollingPart, nowMs) {
-      const doneText = `${timesByRollingId.get(rollingPart.id)?.doneCount ?? 0} of ${rollingPart.lanes.length} done`
+      const doneText = `${timesByRollingId.get(rollingPart.id)?.doneNodeCount ?? 0} of ${rollingPart.lanes.length} done`
       const timeLeftText = formatTimeLeft(rollingPart, nowMs)
       return timeLeftText === undefined ? doneText : `${doneText}, ${timeLeftText}`
     },
@@ -89,7 +89,7 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
           return
         case 'step-finished': {
           const lane = partLabels.get(event.part)?.lane
-          if (lane && event.found === 'in-place') getRollingTimes(lane.rolling).onlyChecked.add(lane.node)
+          if (lane && event.found === 'in-place') getRollingTimes(lane.rolling).checkedOnlyNodes.add(lane.node)
           return
         }
         case 'run-resumed':
@@ -99,19 +99,19 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
         case 'lane-started': {
           const rollingTimes = getRollingTimes(event.rolling)
           rollingTimes.started.set(event.node, eventMs)
-          if (rollingTimes.failedNodes.delete(event.node)) rollingTimes.retried.add(event.node)
+          if (rollingTimes.failedNodes.delete(event.node)) rollingTimes.retriedNodes.add(event.node)
           return
         }
         case 'lane-finished': {
           const times = getRollingTimes(event.rolling)
           const laneStartMs = times.started.get(event.node)
           times.started.delete(event.node)
-          times.doneCount++
-          times.lastFinishedAt = eventMs
-          if (laneStartMs === undefined || times.onlyChecked.has(event.node)) return
+          times.doneNodeCount++
+          times.lastFinishMs = eventMs
+          if (laneStartMs === undefined || times.checkedOnlyNodes.has(event.node)) return
           times.timedCount++
-          times.tookMs += eventMs - laneStartMs
-          if (!times.retried.has(event.node)) times.slowestMs = Math.max(times.slowestMs, eventMs - laneStartMs)
+          times.totalMs += eventMs - laneStartMs
+          if (!times.retriedNodes.has(event.node)) times.slowestMs = Math.max(times.slowestMs, eventMs - laneStartMs)
           return
         }
         case 'lane-stopped': {
@@ -135,16 +135,16 @@ export function createTimeLeftEstimator(): TimeLeftEstimator {
   }
 }
 
-function secondsLeft(part: RollingPart, times: RollingTimes, laneSeconds: number, nowMs: number): number | undefined {
+function secondsLeft(part: RollingPart, times: RollingTimes, nodeSeconds: number, nowMs: number): number | undefined {
   const { lanes, atMost, canaries, soak } = part
-  const remainingTimes = [...times.started.values()].map(startMs => Math.max(0, laneSeconds - (nowMs - startMs) / 1000))
-  const waiting = lanes.length - times.doneCount - times.failedNodes.size - remainingTimes.length
+  const remainingTimes = [...times.started.values()].map(startMs => Math.max(0, nodeSeconds - (nowMs - startMs) / 1000))
+  const waiting = lanes.length - times.doneNodeCount - times.failedNodes.size - remainingTimes.length
   if (waiting + remainingTimes.length <= 0) return undefined
 
-  const canariesLeft = Math.max(0, Math.min(canaries, lanes.length) - times.doneCount)
+  const canariesLeft = Math.max(0, Math.min(canaries, lanes.length) - times.doneNodeCount)
   const alone = Math.max(0, canariesLeft - remainingTimes.length)
   const soakSeconds = canaries === 0 || times.hasSoaked || lanes.length <= canaries ? 0 : soak
-  const soakedSeconds = canariesLeft > 0 ? 0 : (nowMs - times.lastFinishedAt) / 1000
-  const sideBySide = ((waiting - alone) * laneSeconds + remainingTimes.reduce((sum, left) => sum + left, 0)) / atMost
-  return alone * laneSeconds + Math.max(0, soakSeconds - soakedSeconds) + Math.max(sideBySide, ...remainingTimes)
+  const soakedSeconds = canariesLeft > 0 ? 0 : (nowMs - times.lastFinishMs) / 1000
+  const sideBySide = ((waiting - alone) * nodeSeconds + remainingTimes.reduce((sum, left) => sum + left, 0)) / atMost
+  return alone * nodeSeconds + Math.max(0, soakSeconds - soakedSeconds) + Math.max(sideBySide, ...remainingTimes)
 }

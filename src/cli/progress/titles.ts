@@ -41,7 +41,7 @@ export const withoutNodePrefix = (node: NodeName, text: string): string =>
 /** Appends the observed details to the title, except those that the title already contains. */
 export function appendDetailsToTitle(title: string, details: string): string {
   if (details.toLowerCase().startsWith(title.toLowerCase())) return details
-  const isNewDetail = (clause: string) => !clause.includes(' ') || !title.toLowerCase().includes(clause.toLowerCase())
+  const isNewDetail = (detail: string) => !detail.includes(' ') || !title.toLowerCase().includes(detail.toLowerCase())
   const newDetails = details.split(', ').filter(isNewDetail)
   return newDetails.length === 0 ? title : `${title} (${newDetails.join(', ')})`
 }

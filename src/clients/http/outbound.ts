@@ -14,12 +14,12 @@ import {
 } from './routes.ts'
 
 export interface ProxyEnvironmentOptions {
-  readonly environment: NodeJS.ProcessEnv
+  readonly env: NodeJS.ProcessEnv
   /** Reports a setting that should be corrected even though the connection works. */
   readonly warn: (warning: string) => void
 }
 
-export const defaultProxyEnvironmentOptions: ProxyEnvironmentOptions = { environment: process.env, warn: warnOnce }
+export const defaultProxyEnvironmentOptions: ProxyEnvironmentOptions = { env: process.env, warn: warnOnce }
 
 /** Both the proxy and a direct connection failed. The message omits the destination, which may be secret. */
 export class OutboundConnectionError extends OperationError {
@@ -68,14 +68,14 @@ export async function sendOutbound<T extends OutboundAnswer>(
   signal: AbortSignal,
   send: Send<T>,
 ): Promise<OutboundResult<T>> {
-  const proxySetting = findProxy(destination, proxyOptions.environment)
+  const proxySetting = findProxy(destination, proxyOptions.env)
   if (proxySetting === undefined) return { answer: await send(undefined, signal) }
   const routeKindByServer = workingRoutes.get(proxyOptions) ?? new Map<string, OutboundRoute['kind']>()
   workingRoutes.set(proxyOptions, routeKindByServer)
   const proxyUrl = parseProxy(proxySetting)
   const workingRouteKind = routeKindByServer.get(serverKey(destination))
   let refusal = proxyUrl ? undefined : "the proxy's address is not an http or https URL"
-  let doubtfulAnswer: T | undefined
+  let possibleRefusalResponse: T | undefined
   let directError: unknown
   let isProxySilent = false
   for (const route of listRoutes(destination, proxyUrl, workingRouteKind)) {
@@ -87,12 +87,12 @@ export async function sendOutbound<T extends OutboundAnswer>(
       const proxyRefusal = route.kind === 'direct' ? undefined : findRefusal(answer, route, isRouteUntried)
       if (proxyRefusal) {
         // The first route decides: after its 503, a later route's 403 must not prevent a retry.
-        if (proxyRefusal.mayBeFinal && refusal === undefined) doubtfulAnswer = answer
+        if (proxyRefusal.mayBeFinal && refusal === undefined) possibleRefusalResponse = answer
         else answer.discard()
-        refusal ??= proxyRefusal.text
+        refusal ??= proxyRefusal.reason
         continue
       }
-      doubtfulAnswer?.discard()
+      possibleRefusalResponse?.discard()
       // The same refusal without the proxy was the server's own, and is no reason to avoid the proxy.
       if (route.kind === 'direct' && refusal && !answer.isFromServer && answer.status >= 300) return { answer }
       routeKindByServer.set(serverKey(destination), route.kind)
@@ -103,7 +103,7 @@ export async function sendOutbound<T extends OutboundAnswer>(
       // A proxy may refuse by hanging up. Once a route has worked, the caller decides about a retry.
       const isHangUp = isRouteUntried && (route.kind === 'forward' || hasErrorCode(error, 'ECONNRESET', 'EPIPE'))
       if (signal.aborted || !(error instanceof RouteClosedError || isHangUp)) {
-        doubtfulAnswer?.discard()
+        possibleRefusalResponse?.discard()
         throw error
       }
       isProxySilent ||= silenceWatcher?.signal.aborted === true
@@ -116,7 +116,7 @@ export async function sendOutbound<T extends OutboundAnswer>(
     }
   }
   const connectionError = new OutboundConnectionError(refusal ?? 'the proxy failed', directError)
-  if (doubtfulAnswer) return { answer: doubtfulAnswer, doubt: connectionError }
+  if (possibleRefusalResponse) return { answer: possibleRefusalResponse, doubt: connectionError }
   throw connectionError
 }
 
@@ -125,24 +125,24 @@ export function findProxyInUse(
   destination: OutboundDestination,
   proxyOptions: ProxyEnvironmentOptions,
 ): string | undefined {
-  const proxySetting = findProxy(destination, proxyOptions.environment)
+  const proxySetting = findProxy(destination, proxyOptions.env)
   const isBypassed = workingRoutes.get(proxyOptions)?.get(serverKey(destination)) === 'direct'
   return proxySetting === undefined || isBypassed ? undefined : parseProxy(proxySetting)?.host
 }
 
 function parseProxy(proxySetting: string): URL | undefined {
-  const url = URL.parse(proxySetting.includes('://') ? proxySetting : `http://${proxySetting}`)
-  return url && /^https?:$/.test(url.protocol) ? url : undefined
+  const proxyUrl = URL.parse(proxySetting.includes('://') ? proxySetting : `http://${proxySetting}`)
+  return proxyUrl && /^https?:$/.test(proxyUrl.protocol) ? proxyUrl : undefined
 }
 
 /** Most proxies allow CONNECT only to port 443, so plain HTTP is forwarded. Some do nothing but CONNECT. */
 function listRoutes(
   { isTls }: OutboundDestination,
-  proxy: URL | undefined,
+  proxyUrl: URL | undefined,
   preferredKind: OutboundRoute['kind'] | undefined,
 ): readonly OutboundRoute[] {
   const proxyRouteKinds = isTls ? (['tunnel'] as const) : (['forward', 'tunnel'] as const)
-  const routes = [...(proxy ? proxyRouteKinds.map(kind => ({ kind, proxy })) : []), direct]
+  const routes = [...(proxyUrl ? proxyRouteKinds.map(kind => ({ kind, proxy: proxyUrl })) : []), direct]
   return routes.toSorted((a, b) => Number(b.kind === preferredKind) - Number(a.kind === preferredKind))
 }
 
@@ -157,13 +157,13 @@ function findRefusal(
   { status, headers, isFromServer }: OutboundAnswer,
   { proxy, kind }: Exclude<OutboundRoute, typeof direct>,
   isUntried: boolean,
-): { readonly text: string; readonly mayBeFinal: boolean } | undefined {
+): { readonly reason: string; readonly mayBeFinal: boolean } | undefined {
   if (status === 407 || 'x-squid-error' in headers)
-    return { text: describeProxyStatus(proxy, status), mayBeFinal: false }
+    return { reason: describeProxyStatus(proxy, status), mayBeFinal: false }
   // Some S3 servers send a bare 404 for each missing key, so that is suspect only on a new route.
   const isForwardingRefused = kind === 'forward' && (forwardingRefusals.has(status) || (status === 404 && isUntried))
   if (isFromServer || !(status === 403 || isForwardingRefused)) return undefined
-  return { text: `the proxy ${proxy.host}, or the server behind it, answered ${status}`, mayBeFinal: status < 502 }
+  return { reason: `the proxy ${proxy.host}, or the server behind it, answered ${status}`, mayBeFinal: status < 502 }
 }
 
 /**
@@ -173,7 +173,7 @@ function findRefusal(
 function watchForSilence(destination: OutboundDestination): { readonly signal: AbortSignal; stop(): void } {
   const controller = new AbortController()
   let isStopped = false
-  const timer = setTimeout(async () => {
+  const probeTimer = setTimeout(async () => {
     const probeSocket = await connectOnRoute(destination, direct).catch(() => undefined)
     probeSocket?.destroy()
     if (probeSocket && !isStopped) controller.abort()
@@ -182,7 +182,7 @@ function watchForSilence(destination: OutboundDestination): { readonly signal: A
     signal: controller.signal,
     stop() {
       isStopped = true
-      clearTimeout(timer)
+      clearTimeout(probeTimer)
     },
   }
 }

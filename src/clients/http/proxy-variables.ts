@@ -18,17 +18,17 @@ const loopbackHosts = ['localhost', '127.0.0.0/8', '::1']
 
 /** Returns the proxy's address as written in the environment, or undefined for a direct connection. */
 export function findProxy(destination: OutboundDestination, environment: NodeJS.ProcessEnv): string | undefined {
-  const variable = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
+  const readEnv = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
   const noProxyPatterns = [
     ...loopbackHosts,
-    ...(variable('no_proxy')
+    ...(readEnv('no_proxy')
       ?.toLowerCase()
       .match(/[^\s,]+/g) ?? []),
   ]
   if (noProxyPatterns.some(noProxyPattern => covers(noProxyPattern, destination))) return undefined
-  if (!destination.isTls) return variable('http_proxy')
+  if (!destination.isTls) return readEnv('http_proxy')
   // With NODE_USE_ENV_PROXY, Node's fetch in dcosctl 0.3 and older also sent HTTPS notifications through HTTP_PROXY.
-  return variable('https_proxy') ?? (environment.NODE_USE_ENV_PROXY === '1' ? variable('http_proxy') : undefined)
+  return readEnv('https_proxy') ?? (environment.NODE_USE_ENV_PROXY === '1' ? readEnv('http_proxy') : undefined)
 }
 
 function covers(noProxyPattern: string, { host, port }: OutboundDestination): boolean {
@@ -39,13 +39,13 @@ function covers(noProxyPattern: string, { host, port }: OutboundDestination): bo
   return `.${host}`.endsWith(`.${hostPattern.replace(/^\*?\./, '')}`)
 }
 
-function isInNetwork(address: string, network: string): boolean {
-  const [family, addressBits] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
-  const [, baseAddress = '', prefixLength = addressBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(network) ?? []
-  if (isIP(baseAddress) !== isIP(address) || Number(prefixLength) > addressBits) return false
+function isInNetwork(ipAddress: string, cidr: string): boolean {
+  const [family, addressBits] = isIP(ipAddress) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
+  const [, baseAddress = '', prefixLength = addressBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(cidr) ?? []
+  if (isIP(baseAddress) !== isIP(ipAddress) || Number(prefixLength) > addressBits) return false
   const subnetMatcher = new BlockList()
   subnetMatcher.addSubnet(baseAddress, Number(prefixLength), family)
-  return subnetMatcher.check(address, family)
+  return subnetMatcher.check(ipAddress, family)
 }
 
 const withoutBrackets = (host: string): string => host.replace(/^\[(.*)\]$/, '$1')

@@ -23,9 +23,9 @@ export function rejectedRequestError(
   const parseResult = errorBodySchema.safeParse(tryParseJson(body.toString('utf8')))
   if (!parseResult.success) return new UnexpectedResponseError(service, requestPath, status, String(status))
   const { message, details, deployments } = parseResult.data
-  const fieldErrors = details.map(({ path: fieldPath, errors }) => `${fieldPath}: ${errors.join(', ')}`)
+  const fieldErrorTexts = details.map(({ path: fieldPath, errors }) => `${fieldPath}: ${errors.join(', ')}`)
   const deploymentTexts = deployments.map(({ id }) => `deployment ${id}`)
-  const detailText = [...fieldErrors, ...deploymentTexts].join('; ')
+  const detailText = [...fieldErrorTexts, ...deploymentTexts].join('; ')
   return new UnexpectedResponseError(
     service,
     requestPath,

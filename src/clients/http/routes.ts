@@ -37,11 +37,11 @@ export function createRouteAgent(protocol: string, route: OutboundRoute | undefi
 export function addressRequest(
   route: OutboundRoute | undefined,
   { method, host, path }: { readonly method: string; readonly host: string; readonly path: string },
-): { readonly path: string; readonly headers: Readonly<Record<string, string>> } {
-  if (route?.kind !== 'forward') return { path, headers: {} }
+): { readonly path: string; readonly routeHeaders: Readonly<Record<string, string>> } {
+  if (route?.kind !== 'forward') return { path, routeHeaders: {} }
   // A cache must not answer for the server. On a PUT, S3 would store this header with the object.
   const noCacheHeader = /^(GET|HEAD)$/.test(method) && { 'cache-control': 'no-cache' }
-  return { path: `http://${host}${path}`, headers: { ...proxyLoginHeader(route.proxy), ...noCacheHeader } }
+  return { path: `http://${host}${path}`, routeHeaders: { ...proxyLoginHeader(route.proxy), ...noCacheHeader } }
 }
 
 /**
@@ -49,9 +49,9 @@ export function addressRequest(
  * @throws RouteClosedError, or Node's error for a certificate
  */
 export async function connectOnRoute(destination: OutboundDestination, route: OutboundRoute): Promise<Socket> {
-  const socket = await connectTcp(destination, route).catch((cause: unknown) => {
-    if (cause instanceof RouteClosedError) throw cause
-    throw new RouteClosedError(describeRouteFailure(route, errorMessage(cause)), { cause })
+  const socket = await connectTcp(destination, route).catch((connectError: unknown) => {
+    if (connectError instanceof RouteClosedError) throw connectError
+    throw new RouteClosedError(describeRouteFailure(route, errorMessage(connectError)), { cause: connectError })
   })
   return destination.isTls ? startTls(socket, destination.host, handshakeTimeoutMs) : socket
 }
@@ -59,8 +59,8 @@ export async function connectOnRoute(destination: OutboundDestination, route: Ou
 export const describeRouteFailure = (route: OutboundRoute, reason: string): string =>
   route.kind === 'direct' ? 'the direct connection failed' : `the proxy ${route.proxy.host} failed (${reason})`
 
-export const describeProxyStatus = (proxy: URL, status: number | undefined): string =>
-  `the proxy ${proxy.host} answered ${status}${status === 407 ? ' (it wants a login)' : ''}`
+export const describeProxyStatus = (proxyUrl: URL, statusCode: number | undefined): string =>
+  `the proxy ${proxyUrl.host} answered ${statusCode}${statusCode === 407 ? ' (it wants a login)' : ''}`
 
 async function connectTcp(destination: OutboundDestination, route: OutboundRoute): Promise<Socket> {
   if (route.kind === 'tunnel') return openTunnel(route.proxy, destination)
@@ -70,23 +70,23 @@ async function connectTcp(destination: OutboundDestination, route: OutboundRoute
   return isTls ? startTls(socket, host, routeTimeoutMs) : socket
 }
 
-async function openTunnel(proxy: URL, { host, port }: OutboundDestination): Promise<Socket> {
-  const proxyTarget = urlToDestination(proxy)
-  const path = `${net.isIPv6(host) ? `[${host}]` : host}:${port}`
-  const connectRequest = (proxyTarget.isTls ? https : http).request({
-    host: proxyTarget.host,
-    port: proxyTarget.port,
-    servername: serverName(proxyTarget.host),
+async function openTunnel(proxyUrl: URL, { host, port }: OutboundDestination): Promise<Socket> {
+  const proxyDestination = urlToDestination(proxyUrl)
+  const targetHostPort = `${net.isIPv6(host) ? `[${host}]` : host}:${port}`
+  const connectRequest = (proxyDestination.isTls ? https : http).request({
+    host: proxyDestination.host,
+    port: proxyDestination.port,
+    servername: serverName(proxyDestination.host),
     method: 'CONNECT',
-    path,
-    headers: { host: path, ...proxyLoginHeader(proxy) },
+    path: targetHostPort,
+    headers: { host: targetHostPort, ...proxyLoginHeader(proxyUrl) },
     agent: false,
   })
-  const timer = setTimeout(() => connectRequest.destroy(timedOut()), routeTimeoutMs)
-  const [{ statusCode }, socket] = await once(connectRequest.end(), 'connect').finally(() => clearTimeout(timer))
+  const timeoutTimer = setTimeout(() => connectRequest.destroy(timedOut()), routeTimeoutMs)
+  const [{ statusCode }, socket] = await once(connectRequest.end(), 'connect').finally(() => clearTimeout(timeoutTimer))
   if (statusCode === 200) return socket
   socket.destroy()
-  throw new RouteClosedError(describeProxyStatus(proxy, statusCode))
+  throw new RouteClosedError(describeProxyStatus(proxyUrl, statusCode))
 }
 
 /** Returns the Basic authorization header for the user and password in a URL, if it has any. */
@@ -95,8 +95,8 @@ export const basicAuthHeader = ({ username, password }: URL): string | undefined
     ? `Basic ${Buffer.from(percentDecoded(`${username}:${password}`)).toString('base64')}`
     : undefined
 
-function proxyLoginHeader(proxy: URL): Readonly<Record<string, string>> {
-  const authorization = basicAuthHeader(proxy)
+function proxyLoginHeader(proxyUrl: URL): Readonly<Record<string, string>> {
+  const authorization = basicAuthHeader(proxyUrl)
   return authorization ? { 'proxy-authorization': authorization } : {}
 }
 
@@ -104,8 +104,8 @@ const startTls = (socket: Socket, host: string, timeoutMs: number): Promise<Sock
   ready(tls.connect({ socket, host, servername: serverName(host) }), 'secureConnect', timeoutMs)
 
 async function ready(socket: Socket, readyEvent: 'connect' | 'secureConnect', timeoutMs: number): Promise<Socket> {
-  const timer = setTimeout(() => socket.destroy(timedOut()), timeoutMs)
-  await once(socket, readyEvent).finally(() => clearTimeout(timer))
+  const timeoutTimer = setTimeout(() => socket.destroy(timedOut()), timeoutMs)
+  await once(socket, readyEvent).finally(() => clearTimeout(timeoutTimer))
   return socket
 }
 

@@ -29,10 +29,10 @@ export interface HttpService {
 
 export class UnexpectedResponseError extends OperationError {
   readonly status: number
-  constructor(service: HttpService, path: string, status: number, responseText: string) {
-    super(`${service.label} answered ${path} with ${responseText}`)
+  constructor(service: HttpService, requestPath: string, statusCode: number, responseSummary: string) {
+    super(`${service.label} answered ${requestPath} with ${responseSummary}`)
     this.name = 'UnexpectedResponseError'
-    this.status = status
+    this.status = statusCode
   }
 }
 

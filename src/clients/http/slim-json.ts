@@ -7,8 +7,8 @@ import { z } from 'zod'
  * @throws SyntaxError if the input is not JSON
  */
 export const parseJsonSelectively = <T>(bytes: Buffer, schema: z.ZodType<T>): z.ZodSafeParseResult<T> => {
-  const shape = shapeOf(schema)
-  return schema.safeParse(shape ? objectIn(bytes, shape) : JSON.parse(bytes.toString('utf8')))
+  const schemaFields = shapeOf(schema)
+  return schema.safeParse(schemaFields ? objectIn(bytes, schemaFields) : JSON.parse(bytes.toString('utf8')))
 }
 
 type Shape = Readonly<Record<string, unknown>>
@@ -30,7 +30,7 @@ function elementShape(schema: unknown): Shape | undefined {
 const [quote, backslash, comma, colon] = [0x22, 0x5c, 0x2c, 0x3a]
 const [openList, closeList, openObject, closeObject] = [0x5b, 0x5d, 0x7b, 0x7d]
 
-function objectIn(bytes: Buffer, shape: Shape): unknown {
+function objectIn(bytes: Buffer, schemaFields: Shape): unknown {
   let offset = skipWhitespace(bytes, 0)
   const parseRange = (startOffset: number, to: number): unknown => JSON.parse(bytes.toString('utf8', startOffset, to))
   if (bytes[offset] !== openObject) return parseRange(0, bytes.length)
@@ -39,9 +39,9 @@ function objectIn(bytes: Buffer, shape: Shape): unknown {
     const arrayItems: unknown[] = []
     offset = skipWhitespace(bytes, offset + 1)
     while (bytes[offset] !== closeList) {
-      const itemEnd = endOfValue(bytes, offset)
-      arrayItems.push(picked(parseRange(offset, itemEnd), itemShape))
-      offset = skipWhitespace(bytes, itemEnd)
+      const itemEndOffset = endOfValue(bytes, offset)
+      arrayItems.push(picked(parseRange(offset, itemEndOffset), itemShape))
+      offset = skipWhitespace(bytes, itemEndOffset)
       if (bytes[offset] === comma) offset = skipWhitespace(bytes, offset + 1)
       else if (bytes[offset] !== closeList) throw notJson(offset)
     }
@@ -53,16 +53,16 @@ function objectIn(bytes: Buffer, shape: Shape): unknown {
   offset = skipWhitespace(bytes, offset + 1)
   while (bytes[offset] !== closeObject) {
     const endOfKey = endOfValue(bytes, offset)
-    const key = parseRange(offset, endOfKey)
+    const fieldName = parseRange(offset, endOfKey)
     offset = skipWhitespace(bytes, endOfKey)
-    if (typeof key !== 'string' || bytes[offset] !== colon) throw notJson(offset)
+    if (typeof fieldName !== 'string' || bytes[offset] !== colon) throw notJson(offset)
     offset = skipWhitespace(bytes, offset + 1)
-    const itemShape = Object.hasOwn(shape, key) ? elementShape(shape[key]) : undefined
-    if (itemShape && bytes[offset] === openList) keptFields.push([key, readArray(itemShape)])
+    const itemShape = Object.hasOwn(schemaFields, fieldName) ? elementShape(schemaFields[fieldName]) : undefined
+    if (itemShape && bytes[offset] === openList) keptFields.push([fieldName, readArray(itemShape)])
     else {
-      const valueEnd = endOfValue(bytes, offset)
-      if (Object.hasOwn(shape, key)) keptFields.push([key, parseRange(offset, valueEnd)])
-      offset = valueEnd
+      const valueEndOffset = endOfValue(bytes, offset)
+      if (Object.hasOwn(schemaFields, fieldName)) keptFields.push([fieldName, parseRange(offset, valueEndOffset)])
+      offset = valueEndOffset
     }
     offset = skipWhitespace(bytes, offset)
     if (bytes[offset] === comma) offset = skipWhitespace(bytes, offset + 1)
@@ -74,30 +74,30 @@ function objectIn(bytes: Buffer, shape: Shape): unknown {
 
 const notJson = (offset: number) => new SyntaxError(`no JSON at byte ${offset}`)
 
-const picked = (value: unknown, shape: Shape): unknown =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? Object.fromEntries(Object.entries(value).filter(([fieldName]) => Object.hasOwn(shape, fieldName)))
-    : value
+const picked = (jsonValue: unknown, keptShape: Shape): unknown =>
+  typeof jsonValue === 'object' && jsonValue !== null && !Array.isArray(jsonValue)
+    ? Object.fromEntries(Object.entries(jsonValue).filter(([fieldName]) => Object.hasOwn(keptShape, fieldName)))
+    : jsonValue
 
-function skipWhitespace(bytes: Buffer, start: number): number {
-  let offset = start
+function skipWhitespace(bytes: Buffer, startOffset: number): number {
+  let offset = startOffset
   while (offset < bytes.length && (bytes[offset] ?? 0) <= 0x20) offset++
   return offset
 }
 
 /** Returns the offset at which the JSON value ends, without parsing its content. */
-function endOfValue(bytes: Buffer, start: number): number {
-  let depth = 0
-  for (let pos = start; pos < bytes.length; pos++) {
+function endOfValue(bytes: Buffer, startOffset: number): number {
+  let nestingDepth = 0
+  for (let pos = startOffset; pos < bytes.length; pos++) {
     const byte = bytes[pos]
     if (byte === quote) {
       for (pos++; pos < bytes.length && bytes[pos] !== quote; pos++) if (bytes[pos] === backslash) pos++
-      if (depth === 0) return pos + 1
-    } else if (byte === openObject || byte === openList) depth++
+      if (nestingDepth === 0) return pos + 1
+    } else if (byte === openObject || byte === openList) nestingDepth++
     else if (byte === closeObject || byte === closeList) {
-      if (depth <= 1) return depth === 1 ? pos + 1 : pos
-      depth--
-    } else if (depth === 0 && (byte === comma || byte === colon || (byte ?? 0) <= 0x20)) return pos
+      if (nestingDepth <= 1) return nestingDepth === 1 ? pos + 1 : pos
+      nestingDepth--
+    } else if (nestingDepth === 0 && (byte === comma || byte === colon || (byte ?? 0) <= 0x20)) return pos
   }
   throw notJson(bytes.length)
 }

@@ -8,7 +8,7 @@ import { addressRequest, basicAuthHeader, createRouteAgent } from './routes.ts'
 
 export interface SmallRequest {
   readonly method: 'GET' | 'HEAD' | 'POST'
-  readonly json?: object
+  readonly jsonBody?: object
   readonly timeoutMs: number
   /** A shorter limit for the beginning of the answer. */
   readonly answerTimeoutMs?: number
@@ -24,7 +24,7 @@ type SmallAnswer = OutboundAnswer & { readonly response: http.IncomingMessage }
  */
 export function sendSmallRequest(
   url: URL,
-  { method, json, timeoutMs, answerTimeoutMs, isFromServer }: SmallRequest,
+  { method, jsonBody, timeoutMs, answerTimeoutMs, isFromServer }: SmallRequest,
   proxyOptions: ProxyEnvironmentOptions,
 ): Promise<OutboundResult<SmallAnswer>> {
   const authorization = basicAuthHeader(url)
@@ -32,15 +32,15 @@ export function sendSmallRequest(
     'user-agent': 'dcosctl',
     accept: '*/*',
     ...(authorization && { authorization }),
-    ...(json && { 'content-type': 'application/json' }),
+    ...(jsonBody && { 'content-type': 'application/json' }),
   }
   return sendOutbound(urlToDestination(url), proxyOptions, AbortSignal.timeout(timeoutMs), (route, signal) => {
-    const { path, headers } = addressRequest(route, { method, host: url.host, path: url.pathname + url.search })
+    const { path, routeHeaders } = addressRequest(route, { method, host: url.host, path: url.pathname + url.search })
     const agent = createRouteAgent(url.protocol, route)
     return new Promise<SmallAnswer>((resolve, reject) => {
       const httpModule = url.protocol === 'https:' ? https : http
       const request = httpModule
-        .request(url.origin, { method, path, headers: { ...baseHeaders, ...headers }, agent, signal })
+        .request(url.origin, { method, path, headers: { ...baseHeaders, ...routeHeaders }, agent, signal })
         .on('error', reject)
         .on('response', response =>
           resolve({
@@ -51,7 +51,7 @@ export function sendSmallRequest(
             discard: () => void response.destroy(),
           }),
         )
-        .end(json && JSON.stringify(json))
+        .end(jsonBody && JSON.stringify(jsonBody))
       if (answerTimeoutMs === undefined) return
       const answerTimer = setTimeout(
         () => request.destroy(new OperationError(`no answer within ${answerTimeoutMs / 1000} s`)),

@@ -25,12 +25,12 @@ export interface AppsAndGroups<T extends AppOrPod = AppOrPod> {
  * Returns the apps, pods and groups, sorted by id and deduplicated. Marathon lists a group twice if it was named by a
  * path.
  */
-export function flattenGroupTree(root: MarathonGroup): AppsAndGroups {
-  const allGroups = flattened(root)
-  const groups = byId(allGroups).map(({ id, enforceRole, dependencies }) => ({
+export function flattenGroupTree(rootGroup: MarathonGroup): AppsAndGroups {
+  const allGroups = flattened(rootGroup)
+  const groupSettings = byId(allGroups).map(({ id, enforceRole, dependencies }) => ({
     id,
     enforceRole,
-    dependencies: dependencies.map(dependency => toAbsoluteAppId(dependency, id)),
+    dependencies: dependencies.map(dependencyId => toAbsoluteAppId(dependencyId, id)),
   }))
   const toAppOrPod = (kind: AppOrPodKind, definition: AppDefinition) => ({
     kind,
@@ -41,10 +41,10 @@ export function flattenGroupTree(root: MarathonGroup): AppsAndGroups {
     ...apps.map(app => toAppOrPod('app', app)),
     ...pods.map(({ spec }) => toAppOrPod('pod', spec)),
   ])
-  return { apps: addOwnAndInheritedDependencies(byId(appsAndPods), groups), groups }
+  return { apps: addOwnAndInheritedDependencies(byId(appsAndPods), groupSettings), groups: groupSettings }
 }
 
-export const listAppsAndPods = (root: MarathonGroup): readonly AppOrPod[] => flattenGroupTree(root).apps
+export const listAppsAndPods = (rootGroup: MarathonGroup): readonly AppOrPod[] => flattenGroupTree(rootGroup).apps
 
 const flattened = (group: MarathonGroup): readonly MarathonGroup[] => [group, ...group.groups.flatMap(flattened)]
 
@@ -61,9 +61,9 @@ export function addOwnAndInheritedDependencies<T extends { readonly id: string; 
 ): readonly (T & Pick<AppOrPod, 'dependsOn'>)[] {
   const ofGroup = new Map(groups.flatMap(({ id, dependencies }) => (dependencies ? [[id, dependencies] as const] : [])))
   return apps.map(app => {
-    const inheritedIds = getAncestorGroupIds(app.id).flatMap(groupId => ofGroup.get(groupId) ?? [])
-    const ownIds = getDeclaredDependencies(new DefinitionValueWithPath(app.definition), getParentGroupId(app.id))
-    return { ...app, dependsOn: [...inheritedIds.map(inheritedId => `${inheritedId}/`), ...ownIds] }
+    const inheritedDependencyIds = getAncestorGroupIds(app.id).flatMap(groupId => ofGroup.get(groupId) ?? [])
+    const ownDeps = getDeclaredDependencies(new DefinitionValueWithPath(app.definition), getParentGroupId(app.id))
+    return { ...app, dependsOn: [...inheritedDependencyIds.map(inheritedId => `${inheritedId}/`), ...ownDeps] }
   })
 }
 

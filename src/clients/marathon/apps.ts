@@ -12,7 +12,7 @@ import type { AppOrPodKind } from './rules/validate-and-normalize.ts'
 
 const folder: { readonly [K in AppOrPodKind]: string } = { app: '/v2/apps', pod: '/v2/pods' }
 
-const pathOf = (kind: AppOrPodKind, id: string): string => `${folder[kind]}${encodeURI(id)}`
+const pathOf = (kind: AppOrPodKind, appOrPodId: string): string => `${folder[kind]}${encodeURI(appOrPodId)}`
 
 const appResponseSchema = z.object({ app: appDefinitionSchema })
 
@@ -20,14 +20,14 @@ const appResponseSchema = z.object({ app: appDefinitionSchema })
 export async function fetchCurrentDefinition(
   marathon: HttpService,
   kind: AppOrPodKind,
-  id: string,
+  appOrPodId: string,
 ): Promise<AppDefinition | undefined> {
-  const path = pathOf(kind, id)
-  const response = await marathon.request({ path })
+  const requestPath = pathOf(kind, appOrPodId)
+  const response = await marathon.request({ path: requestPath })
   if (response.status === 404) return undefined
   return kind === 'app'
-    ? parseJsonResponse(marathon, path, response, appResponseSchema).app
-    : parseJsonResponse(marathon, path, response, appDefinitionSchema)
+    ? parseJsonResponse(marathon, requestPath, response, appResponseSchema).app
+    : parseJsonResponse(marathon, requestPath, response, appDefinitionSchema)
 }
 
 /**
@@ -75,22 +75,22 @@ const emptyFields = {
 export const setAppInstanceCount = (
   marathon: HttpService,
   { id, executorResources, resourceLimits }: AppDefinition,
-  instances: number,
+  instanceCount: number,
 ): Promise<string> =>
-  beginDeployment(marathon, 'PUT', pathOf('app', id), { instances, executorResources, resourceLimits })
+  beginDeployment(marathon, 'PUT', pathOf('app', id), { instances: instanceCount, executorResources, resourceLimits })
 
 /** Switches an app to a stored version, and returns the deployment id. @throws UnexpectedResponseError like `createOrReplaceAppOrPod` */
-export const switchAppToStoredVersion = (marathon: HttpService, id: string, version: string): Promise<string> =>
-  beginDeployment(marathon, 'PUT', pathOf('app', id), { version })
+export const switchAppToStoredVersion = (marathon: HttpService, appId: string, version: string): Promise<string> =>
+  beginDeployment(marathon, 'PUT', pathOf('app', appId), { version })
 
 /** Returns a stored version of an app. Marathon keeps the last 50 (`--zk_max_versions`). @throws UnexpectedResponseError */
 export async function fetchDefinitionAtVersion(
   marathon: HttpService,
-  id: string,
+  appId: string,
   version: string,
 ): Promise<AppDefinition> {
-  const path = `${pathOf('app', id)}/versions/${encodeURIComponent(version)}`
-  return parseJsonResponse(marathon, path, await marathon.request({ path }), appDefinitionSchema)
+  const requestPath = `${pathOf('app', appId)}/versions/${encodeURIComponent(version)}`
+  return parseJsonResponse(marathon, requestPath, await marathon.request({ path: requestPath }), appDefinitionSchema)
 }
 
 const appWithTasksSchema = z.object({
@@ -117,10 +117,10 @@ interface RunningTask {
 
 /** Returns an app's running tasks, or an empty list if the app does not exist. @throws UnexpectedResponseError */
 export async function fetchRunningTasks(marathon: HttpService, appId: string): Promise<readonly RunningTask[]> {
-  const path = pathOf('app', appId)
-  const response = await marathon.request({ path })
+  const requestPath = pathOf('app', appId)
+  const response = await marathon.request({ path: requestPath })
   if (response.status === 404) return []
-  const { tasks } = parseJsonResponse(marathon, path, response, appWithTasksSchema).app
+  const { tasks } = parseJsonResponse(marathon, requestPath, response, appWithTasksSchema).app
   return tasks
     .filter(({ state }) => state === 'TASK_RUNNING')
     .map(({ host, slaveId, ports }) => ({ host, ports, agent: slaveId ?? '' }))
@@ -131,25 +131,25 @@ export async function fetchRunningTasks(marathon: HttpService, appId: string): P
  * (AppsResource.delete).
  * @throws UnexpectedResponseError like `createOrReplaceAppOrPod`
  */
-export const deleteAppOrPod = (marathon: HttpService, kind: AppOrPodKind, id: string): Promise<string> =>
-  beginDeployment(marathon, 'DELETE', `${pathOf(kind, id)}?force=false`)
+export const deleteAppOrPod = (marathon: HttpService, kind: AppOrPodKind, appOrPodId: string): Promise<string> =>
+  beginDeployment(marathon, 'DELETE', `${pathOf(kind, appOrPodId)}?force=false`)
 
 /**
  * Cancels a deployment by starting a new one back to the previous state (mesosphere/marathon
  * DeploymentsResource.cancel).
  * @throws UnexpectedResponseError
  */
-export async function rollBackDeployment(marathon: HttpService, id: string): Promise<void> {
-  await beginDeployment(marathon, 'DELETE', `/v2/deployments/${encodeURIComponent(id)}`).catch(error => {
+export async function rollBackDeployment(marathon: HttpService, deploymentId: string): Promise<void> {
+  await beginDeployment(marathon, 'DELETE', `/v2/deployments/${encodeURIComponent(deploymentId)}`).catch(error => {
     if (!(error instanceof UnexpectedResponseError && error.status === 404)) throw error
   })
 }
 
 /** Cancels a deployment without rolling anything back. @throws UnexpectedResponseError */
-export async function cancelDeploymentWithoutRollback(marathon: HttpService, id: string): Promise<void> {
-  const path = `/v2/deployments/${encodeURIComponent(id)}?force=true`
-  const response = await marathon.request({ method: 'DELETE', path })
-  if (response.status !== 202 && response.status !== 404) throw rejectedRequestError(marathon, path, response)
+export async function cancelDeploymentWithoutRollback(marathon: HttpService, deploymentId: string): Promise<void> {
+  const requestPath = `/v2/deployments/${encodeURIComponent(deploymentId)}?force=true`
+  const response = await marathon.request({ method: 'DELETE', path: requestPath })
+  if (response.status !== 202 && response.status !== 404) throw rejectedRequestError(marathon, requestPath, response)
 }
 
 /** Returns the ids of the active deployments that change this app or pod. */

@@ -9,17 +9,17 @@ type Key = string | number
 export class DefinitionValueWithPath {
   readonly value: unknown
   readonly #parent: DefinitionValueWithPath | undefined
-  readonly #key: Key
+  readonly #keyInParent: Key
 
-  constructor(value: unknown, parent?: DefinitionValueWithPath, key: Key = '') {
+  constructor(value: unknown, parent?: DefinitionValueWithPath, keyInParent: Key = '') {
     this.value = value
     this.#parent = parent
-    this.#key = key
+    this.#keyInParent = keyInParent
   }
 
   /** Built on demand: rules look at millions of values, and report few. */
   get path(): readonly Key[] {
-    return this.#parent ? [...this.#parent.path, this.#key] : []
+    return this.#parent ? [...this.#parent.path, this.#keyInParent] : []
   }
 
   at(...keys: readonly Key[]): DefinitionValueWithPath {
@@ -28,7 +28,7 @@ export class DefinitionValueWithPath {
     return descendant
   }
 
-  get isThere(): boolean {
+  get isSet(): boolean {
     return this.value !== undefined && this.value !== null
   }
   get text(): string | undefined {

@@ -21,8 +21,8 @@ export function toSubmittableDefinition(definition: AppDefinition): AppDefinitio
     const fieldShape = fieldShapesByKind.app[fieldName]
     return fieldShape !== undefined && isFieldWrittenByMarathon(fieldShape)
   }
-  const keptFields = Object.entries(definition).filter(([fieldName, value]) => value !== null && !isLeftOut(fieldName))
-  return { ...Object.fromEntries(keptFields), id: toAbsoluteAppId(definition.id) }
+  const keptEntries = Object.entries(definition).filter(([fieldName, value]) => value !== null && !isLeftOut(fieldName))
+  return { ...Object.fromEntries(keptEntries), id: toAbsoluteAppId(definition.id) }
 }
 
 /** Returns the definition as Marathon will eventually report it. Without `settings`, an omitted role stays unset. */
@@ -33,7 +33,7 @@ export function normalizeDefinition(
 ): AppDefinition {
   const { definition: normalizedDefinition } = validateAndNormalizeDefinition(kind, definition, {
     settings: settings ?? defaultMarathonSettings,
-    lasting: true,
+    asAfterRestart: true,
   })
   if (!settings && !definition.role) delete normalizedDefinition.role
   return { ...normalizedDefinition, id: toAbsoluteAppId(definition.id) }
@@ -47,8 +47,8 @@ export const haproxyDeploymentStartedAtLabel = 'HAPROXY_DEPLOYMENT_STARTED_AT'
 
 export function withoutHaproxyStartedAtLabel(definition: AppDefinition): AppDefinition {
   if (!isObject(definition.labels)) return definition
-  const { [haproxyDeploymentStartedAtLabel]: _, ...labels } = definition.labels
-  return { ...definition, labels }
+  const { [haproxyDeploymentStartedAtLabel]: _, ...otherLabels } = definition.labels
+  return { ...definition, labels: otherLabels }
 }
 
 /**
@@ -78,14 +78,14 @@ export function diffDefinitionFields(
 function keepServicePorts(
   app: AppDefinition,
   oldApp: AppDefinition,
-  { servicePorts: [rangeStart, rangeEnd] }: MarathonSettings,
+  { servicePortRange: [rangeStart, rangeEnd] }: MarathonSettings,
 ): void {
-  const appPorts = getServicePorts(app)
-  const requestedPorts = new Set(appPorts.map(({ number }) => number))
+  const appServicePorts = getServicePorts(app)
+  const requestedPorts = new Set(appServicePorts.map(({ number }) => number))
   const reusablePorts = getServicePorts(oldApp).flatMap(({ number = 0 }) =>
     number >= rangeStart && number < rangeEnd && !requestedPorts.has(number) ? number : [],
   )
-  for (const { path } of appPorts.filter(({ number }) => number === 0))
+  for (const { path } of appServicePorts.filter(({ number }) => number === 0))
     Reflect.set(
       Object(new DefinitionValueWithPath(app).at(...path.slice(0, -1)).value),
       path.at(-1) ?? '',
@@ -107,14 +107,14 @@ export function listAppPrerequisites(
 ): readonly string[] {
   const definitionRoot = new DefinitionValueWithPath(definition)
   const prerequisites: string[] = []
-  const secretSources = definitionRoot.at('secrets').fields.flatMap(([, secret]) => secret.at('source').text ?? [])
-  if (secretSources.length > 0) prerequisites.push(`the secret ${secretSources.join(', ')} in the secret store`)
+  const secretPaths = definitionRoot.at('secrets').fields.flatMap(([, secret]) => secret.at('source').text ?? [])
+  if (secretPaths.length > 0) prerequisites.push(`the secret ${secretPaths.join(', ')} in the secret store`)
   if (isNew && hasPersistentVolumes(definitionRoot))
     prerequisites.push('its persistent volumes, whose data is in no backup: it starts with empty ones')
   const acceptedRoles = definitionRoot.at('acceptedResourceRoles').items.flatMap(({ text }) => text ?? [])
   const { text: role = '*' } = definitionRoot.at('role')
   const roles = new Set([...acceptedRoles, ...(getAllowedRoles(definition.id, settings).includes(role) ? [] : [role])])
-  const foreignRoles = [...roles].filter(neededRole => neededRole !== '*' && neededRole !== settings.role)
-  if (foreignRoles.length > 0) prerequisites.push(`resources of the role ${foreignRoles.join(', ')}`)
+  const nonMarathonRoles = [...roles].filter(neededRole => neededRole !== '*' && neededRole !== settings.role)
+  if (nonMarathonRoles.length > 0) prerequisites.push(`resources of the role ${nonMarathonRoles.join(', ')}`)
   return prerequisites
 }

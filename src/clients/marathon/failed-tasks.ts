@@ -18,7 +18,7 @@ const appSchema = z.object({
 })
 
 export interface TaskFailure {
-  readonly app: string
+  readonly appId: string
   readonly agentId: string | undefined
   readonly host: string
   /** In ISO 8601. Marathon keeps the last failure for as long as the app exists. */
@@ -28,11 +28,11 @@ export interface TaskFailure {
 
 /** @throws UnexpectedResponseError */
 export async function fetchLastTaskFailures(marathon: HttpService): Promise<readonly TaskFailure[]> {
-  const path = '/v2/apps?embed=apps.counts&embed=apps.lastTaskFailure'
-  const { apps } = await fetchLargeServiceJson(marathon, path, z.object({ apps: z.array(appSchema) }))
+  const requestPath = '/v2/apps?embed=apps.counts&embed=apps.lastTaskFailure'
+  const { apps } = await fetchLargeServiceJson(marathon, requestPath, z.object({ apps: z.array(appSchema) }))
   return apps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy, lastTaskFailure: failure }) =>
     failure && (tasksRunning < instances || tasksUnhealthy > 0)
-      ? [{ app: id, agentId: failure.slaveId, host: failure.host, time: failure.timestamp, message: failure.message }]
+      ? [{ appId: id, agentId: failure.slaveId, host: failure.host, time: failure.timestamp, message: failure.message }]
       : [],
   )
 }

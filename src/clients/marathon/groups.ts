@@ -46,26 +46,26 @@ export const marathonGroupSchema: z.ZodType<MarathonGroup> = z.object({
 export const fetchRootGroup = (marathon: HttpService): Promise<MarathonGroup> =>
   fetchLargeServiceJson(marathon, marathonGroupsPath, marathonGroupSchema)
 
-const pathOf = (id: string): string => `/v2/groups${encodeURI(id)}`
+const pathOf = (groupId: string): string => `/v2/groups${encodeURI(groupId)}`
 
 /** Returns a group, or undefined if it does not exist. @throws UnexpectedResponseError */
 export async function fetchGroup(
   marathon: HttpService,
-  id: string,
-  scope: 'whole' | 'without apps',
+  groupId: string,
+  embedScope: 'whole' | 'without apps',
 ): Promise<MarathonGroup | undefined> {
-  const path = `${pathOf(id)}?${scope === 'whole' ? embedAllQuery : 'embed=group.groups'}`
-  const response = await marathon.request({ path, isLarge: true })
-  return response.status === 404 ? undefined : parseJsonResponse(marathon, path, response, marathonGroupSchema)
+  const requestPath = `${pathOf(groupId)}?${embedScope === 'whole' ? embedAllQuery : 'embed=group.groups'}`
+  const response = await marathon.request({ path: requestPath, isLarge: true })
+  return response.status === 404 ? undefined : parseJsonResponse(marathon, requestPath, response, marathonGroupSchema)
 }
 
 /**
  * Creates or updates a group. Marathon keeps its apps and subgroups, but resets an omitted `enforceRole`.
  * @throws UnexpectedResponseError
  */
-export const putGroupSettings = (marathon: HttpService, settings: GroupSettings): Promise<string> =>
-  beginDeployment(marathon, 'PUT', pathOf(settings.id), settings)
+export const putGroupSettings = (marathon: HttpService, groupSettings: GroupSettings): Promise<string> =>
+  beginDeployment(marathon, 'PUT', pathOf(groupSettings.id), groupSettings)
 
 /** Deletes a group with everything in it. @throws UnexpectedResponseError */
-export const deleteGroup = (marathon: HttpService, id: string): Promise<string> =>
-  beginDeployment(marathon, 'DELETE', `${pathOf(id)}?force=false`)
+export const deleteGroup = (marathon: HttpService, groupId: string): Promise<string> =>
+  beginDeployment(marathon, 'DELETE', `${pathOf(groupId)}?force=false`)

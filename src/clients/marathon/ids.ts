@@ -2,12 +2,12 @@
 
 /** Resolves an id against a base group: `../db` in `/shop/eu` is `/shop/db`. */
 export function toAbsoluteAppId(id: string, baseGroupId = '/'): string {
-  const parts: string[] = []
-  for (const part of (id.startsWith('/') ? id : `${baseGroupId}/${id}`).split('/')) {
-    if (part === '..') parts.pop()
-    else if (part !== '.' && part !== '') parts.push(part)
+  const idSegments: string[] = []
+  for (const segment of (id.startsWith('/') ? id : `${baseGroupId}/${id}`).split('/')) {
+    if (segment === '..') idSegments.pop()
+    else if (segment !== '.' && segment !== '') idSegments.push(segment)
   }
-  return `/${parts.join('/')}`
+  return `/${idSegments.join('/')}`
 }
 
 /**

@@ -14,27 +14,27 @@ const infoSchema = z.object({
       features: z.array(z.string()).readonly().default(defaultMarathonSettings.features),
       default_network_name: z.string().nullish(),
       mesos_bridge_name: z.string().default(defaultMarathonSettings.bridgeName),
-      local_port_min: z.number().default(defaultMarathonSettings.servicePorts[0]),
-      local_port_max: z.number().default(defaultMarathonSettings.servicePorts[1]),
+      local_port_min: z.number().default(defaultMarathonSettings.servicePortRange[0]),
+      local_port_max: z.number().default(defaultMarathonSettings.servicePortRange[1]),
       new_group_enforce_role: z.string().default('off'),
     })
     .prefault({}),
 })
 
 async function flagsOf(marathon: HttpService): Promise<MarathonSettings> {
-  const { version, marathon_config: config } = await fetchServiceJson(marathon, '/v2/info', infoSchema)
+  const { version, marathon_config: marathonConfig } = await fetchServiceJson(marathon, '/v2/info', infoSchema)
   return {
     minor: Number(/^v?1\.(\d+)/.exec(version)?.[1] ?? defaultMarathonSettings.minor),
-    role: config.mesos_role ?? '*',
-    features: config.features,
+    role: marathonConfig.mesos_role ?? '*',
+    features: marathonConfig.features,
     // Marathon returns null if there is no default network. Old versions omit the field.
     defaultNetwork:
-      config.default_network_name === null
+      marathonConfig.default_network_name === null
         ? undefined
-        : (config.default_network_name ?? defaultMarathonSettings.defaultNetwork),
-    bridgeName: config.mesos_bridge_name,
-    servicePorts: [config.local_port_min, config.local_port_max],
-    newGroupsEnforceRole: config.new_group_enforce_role.toLowerCase() === 'top',
+        : (marathonConfig.default_network_name ?? defaultMarathonSettings.defaultNetwork),
+    bridgeName: marathonConfig.mesos_bridge_name,
+    servicePortRange: [marathonConfig.local_port_min, marathonConfig.local_port_max],
+    newGroupsEnforceRole: marathonConfig.new_group_enforce_role.toLowerCase() === 'top',
     enforceRole: new Map(),
   }
 }
@@ -54,8 +54,8 @@ export async function fetchAppsGroupsAndSettings(marathon: HttpService): Promise
 }
 
 /** Fetches only the settings needed to interpret one app or pod. @throws UnexpectedResponseError */
-export async function fetchMarathonSettingsForApp(marathon: HttpService, id: string): Promise<MarathonSettings> {
-  const [top] = getAncestorGroupIds(id)
+export async function fetchMarathonSettingsForApp(marathon: HttpService, appId: string): Promise<MarathonSettings> {
+  const [top] = getAncestorGroupIds(appId)
   const [baseSettings, group] = await Promise.all([flagsOf(marathon), top && fetchGroup(marathon, top, 'without apps')])
   return withEnforceRoleOfGroups(baseSettings, group ? [group] : [])
 }

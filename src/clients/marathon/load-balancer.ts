@@ -13,7 +13,7 @@ export interface HaproxyServer {
   /** An `out` server gets no new connections. A `down` server should get some, but fails its health check. */
   readonly state: 'up' | 'out' | 'down'
   /** Open and waiting connections. */
-  readonly connections: number
+  readonly connectionCount: number
 }
 
 const statsPath = '/haproxy?stats;csv'
@@ -22,13 +22,13 @@ const statsPath = '/haproxy?stats;csv'
  * Returns the backend servers from HAProxy's statistics (management guide, 9.1 "CSV format").
  * @throws UnexpectedResponseError
  */
-export async function fetchHaproxyServers(balancer: HttpService): Promise<readonly HaproxyServer[]> {
-  const [headerLine = '', ...csvLines] = (await textOf(balancer, statsPath)).split('\n')
+export async function fetchHaproxyServers(haproxyService: HttpService): Promise<readonly HaproxyServer[]> {
+  const [headerLine = '', ...csvLines] = (await textOf(haproxyService, statsPath)).split('\n')
   const columnNames = headerLine.replace(/^# /, '').split(',')
   // Splitting the CSV at commas is safe: the columns up to the status hold no quotes and no commas.
   const createColumnReader = (columnName: string) => {
     const columnIndex = columnNames.indexOf(columnName)
-    if (columnIndex === -1) throw unexpected(balancer, statsPath, `no column ${columnName}`)
+    if (columnIndex === -1) throw unexpected(haproxyService, statsPath, `no column ${columnName}`)
     return (cells: readonly string[]) => cells[columnIndex] ?? ''
   }
   const readServerName = createColumnReader('svname')
@@ -39,9 +39,9 @@ export async function fetchHaproxyServers(balancer: HttpService): Promise<readon
     .map(csvLine => csvLine.split(','))
     .filter(cells => cells.length > 1 && !['FRONTEND', 'BACKEND'].includes(readServerName(cells)))
     .map(cells => {
-      const connections = Number(readQueuedCount(cells)) + Number(readOpenCount(cells))
-      if (!Number.isInteger(connections)) throw unexpected(balancer, statsPath, 'something else than numbers')
-      return { name: readServerName(cells), state: parseServerStatus(readStatus(cells)), connections }
+      const connectionCount = Number(readQueuedCount(cells)) + Number(readOpenCount(cells))
+      if (!Number.isInteger(connectionCount)) throw unexpected(haproxyService, statsPath, 'something else than numbers')
+      return { name: readServerName(cells), state: parseServerStatus(readStatus(cells)), connectionCount }
     })
 }
 
@@ -57,24 +57,24 @@ const processesPath = '/_haproxy_getpids'
  * "Zero-downtime Deployments").
  * @throws UnexpectedResponseError
  */
-export async function hasOldHaproxyProcess(balancer: HttpService): Promise<boolean> {
-  const processIdsText = (await textOf(balancer, processesPath)).trim()
-  if (!/^\d+( \d+)*$/.test(processIdsText)) throw unexpected(balancer, processesPath, 'something else than process ids')
+export async function hasOldHaproxyProcess(haproxy: HttpService): Promise<boolean> {
+  const processIdsText = (await textOf(haproxy, processesPath)).trim()
+  if (!/^\d+( \d+)*$/.test(processIdsText)) throw unexpected(haproxy, processesPath, 'something else than process ids')
   // Two processes are normal: one serves, and one starts it (since Marathon-LB 1.12; zdd.py check_haproxy_reloading).
   return processIdsText.split(' ').length > 2
 }
 
-async function textOf(balancer: HttpService, path: string): Promise<string> {
-  const { status, body } = await balancer.request({ path })
-  if (status !== 200) throw new UnexpectedResponseError(balancer, path, status, String(status))
+async function textOf(haproxyService: HttpService, path: string): Promise<string> {
+  const { status, body } = await haproxyService.request({ path })
+  if (status !== 200) throw new UnexpectedResponseError(haproxyService, path, status, String(status))
   return body.toString('utf8')
 }
 
-const unexpected = (balancer: HttpService, path: string, responseText: string) =>
-  new UnexpectedResponseError(balancer, path, 200, responseText)
+const unexpected = (haproxyService: HttpService, path: string, responseSummary: string) =>
+  new UnexpectedResponseError(haproxyService, path, 200, responseSummary)
 
 /** Whether this server is the task with this host and port (mesosphere/marathon-lb `config`). */
-export function isHaproxyServerForTask({ name }: HaproxyServer, host: string, port: number): boolean {
-  const hostPrefix = `${host.replaceAll(/[^a-zA-Z0-9-]/g, '_')}_`
-  return name.startsWith(hostPrefix) && name.endsWith(`_${port}`)
+export function isHaproxyServerForTask({ name }: HaproxyServer, taskHost: string, taskPort: number): boolean {
+  const hostPrefix = `${taskHost.replaceAll(/[^a-zA-Z0-9-]/g, '_')}_`
+  return name.startsWith(hostPrefix) && name.endsWith(`_${taskPort}`)
 }

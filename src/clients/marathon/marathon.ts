@@ -19,9 +19,9 @@ export interface MarathonInfo {
 }
 
 export async function fetchMarathonInfo(marathon: HttpService): Promise<MarathonInfo> {
-  const info = await fetchServiceJson(marathon, '/v2/info', infoSchema)
-  const { version } = info
-  return { version, leader: info.leader ?? null, frameworkId: info.frameworkId ?? null }
+  const marathonInfo = await fetchServiceJson(marathon, '/v2/info', infoSchema)
+  const { version } = marathonInfo
+  return { version, leader: marathonInfo.leader ?? null, frameworkId: marathonInfo.frameworkId ?? null }
 }
 
 /** Checks that this Marathon instance answers, whether or not it is the leader. @throws if it does not */
@@ -71,12 +71,12 @@ export async function fetchAppStatuses(marathon: HttpService): Promise<readonly 
   ])
   return [
     ...response.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),
-    ...podStatuses.map(({ id, instances, runningCount, unhealthy, images }) => ({
+    ...podStatuses.map(({ id, desiredCount, runningCount, unhealthy, containerImages }) => ({
       id,
-      instances,
+      instances: desiredCount,
       tasksRunning: runningCount,
       tasksUnhealthy: unhealthy,
-      images,
+      images: containerImages,
       isPod: true as const,
     })),
   ]

@@ -21,11 +21,11 @@ export interface MarathonPodStatus {
   readonly id: string
   readonly status: string
   /** The desired number of instances. */
-  readonly instances: number
+  readonly desiredCount: number
   readonly runningCount: number
   /** The number of running instances that are unhealthy. */
   readonly unhealthy: number
-  readonly images: readonly string[]
+  readonly containerImages: readonly string[]
 }
 
 /**
@@ -36,16 +36,16 @@ export async function fetchPodStatuses(marathon: HttpService): Promise<readonly 
   const response = await marathon.request({ path, isLarge: true })
   if (response.status === 404) return []
   return parseJsonResponse(marathon, path, response, z.array(podSchema)).map(({ id, status, spec, instances }) => {
-    const count = (wantedStatus: string) => instances.filter(instance => instance.status === wantedStatus).length
+    const count = (instanceStatus: string) => instances.filter(instance => instance.status === instanceStatus).length
     // A running instance is STABLE unless a container is unhealthy (mesosphere/marathon PodStatusConversion.scala).
-    const unhealthy = count('DEGRADED')
+    const unhealthyCount = count('DEGRADED')
     return {
       id,
       status,
-      instances: spec.scaling?.instances ?? 1,
-      runningCount: count('STABLE') + unhealthy,
-      unhealthy,
-      images: spec.containers.flatMap(({ image }) => image?.id ?? []),
+      desiredCount: spec.scaling?.instances ?? 1,
+      runningCount: count('STABLE') + unhealthyCount,
+      unhealthy: unhealthyCount,
+      containerImages: spec.containers.flatMap(({ image }) => image?.id ?? []),
     }
   })
 }

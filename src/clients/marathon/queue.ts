@@ -20,7 +20,7 @@ const queueSchema = z.object({
 })
 
 export interface LaunchQueueEntry {
-  readonly id: string
+  readonly appId: string
   /** The time at which it was queued. Undefined before Marathon 1.5. */
   readonly since: Date | undefined
   /**
@@ -29,23 +29,23 @@ export interface LaunchQueueEntry {
    */
   readonly waits: 'for-offers' | 'after-failures'
   /** Why Marathon declined the offers that came closest, such as `InsufficientCpus`. */
-  readonly declinedFor?: string
+  readonly offerDeclineReason?: string
 }
 
 /** Fetches `/v2/queue` (mesosphere/marathon docs/docs/rest-api). @throws UnexpectedResponseError */
 export async function fetchLaunchQueue(marathon: HttpService): Promise<readonly LaunchQueueEntry[]> {
-  const { queue: entries } = await fetchLargeServiceJson(marathon, '/v2/queue', queueSchema)
-  return entries.flatMap(({ app, pod, since, delay, processedOffersSummary }) => {
+  const { queue: queueEntries } = await fetchLargeServiceJson(marathon, '/v2/queue', queueSchema)
+  return queueEntries.flatMap(({ app, pod, since, delay, processedOffersSummary }) => {
     const appOrPod = app ?? pod
     if (!appOrPod) return []
     const waitReason = delay.overdue ? 'for-offers' : 'after-failures'
     const lastDecline = processedOffersSummary?.rejectSummaryLastOffers.findLast(({ declined }) => declined > 0)
     return [
       {
-        id: appOrPod.id,
+        appId: appOrPod.id,
         since: since === undefined ? undefined : new Date(since),
         waits: waitReason,
-        ...(lastDecline && { declinedFor: lastDecline.reason }),
+        ...(lastDecline && { offerDeclineReason: lastDecline.reason }),
       },
     ]
   })

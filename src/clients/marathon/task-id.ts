@@ -3,7 +3,7 @@
 export interface AppInstanceId {
   readonly app: string
   /** The instance id, which all containers of a pod instance share. */
-  readonly instance: string
+  readonly instanceId: string
 }
 
 /**
@@ -13,7 +13,7 @@ export interface AppInstanceId {
 const pattern = /^(.+?)\.((?:instance-|marathon-)?[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?:[._].*)?$/
 
 /** Returns the app and instance in a task id, or undefined if Marathon did not start the task. */
-export function parseMarathonTaskId(id: string): AppInstanceId | undefined {
-  const [, encodedAppId, instance] = pattern.exec(id) ?? []
-  return encodedAppId && instance ? { app: `/${encodedAppId.replaceAll('_', '/')}`, instance } : undefined
+export function parseMarathonTaskId(taskId: string): AppInstanceId | undefined {
+  const [, encodedAppId, instanceId] = pattern.exec(taskId) ?? []
+  return encodedAppId && instanceId ? { app: `/${encodedAppId.replaceAll('_', '/')}`, instanceId } : undefined
 }

@@ -18,16 +18,16 @@ const appsSchema = z.object({ apps: z.array(appSchema) })
 /** Returns a phrase for each of the given apps and pods that is unhealthy. Empty if all are healthy. */
 export async function describeUnhealthyApps(
   marathon: HttpService,
-  wantedIds: { readonly apps: readonly string[]; readonly pods: readonly string[] },
+  idsToCheck: { readonly apps: readonly string[]; readonly pods: readonly string[] },
 ): Promise<readonly string[]> {
-  const allApps = wantedIds.apps.length === 0 ? [] : (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps
-  const podStatuses = wantedIds.pods.length === 0 ? [] : await fetchPodStatuses(marathon)
+  const allApps = idsToCheck.apps.length === 0 ? [] : (await fetchLargeServiceJson(marathon, appsPath, appsSchema)).apps
+  const podStatuses = idsToCheck.pods.length === 0 ? [] : await fetchPodStatuses(marathon)
   return [
-    ...wantedIds.apps.flatMap(appId => {
+    ...idsToCheck.apps.flatMap(appId => {
       const appStatus = allApps.find(app => app.id === appId)
       return appStatus ? describeAppProblems(appStatus) : [`${appId} is not there`]
     }),
-    ...wantedIds.pods.flatMap(podId => {
+    ...idsToCheck.pods.flatMap(podId => {
       const podStatus = podStatuses.find(pod => pod.id === podId)
       if (podStatus?.status === 'STABLE') return []
       return [`${podId} is ${podStatus?.status ?? 'not there'}`]
@@ -52,11 +52,11 @@ const appsPath = '/v2/apps?embed=apps.counts&embed=apps.deployments'
  * Describes why an app is not healthy, or returns an empty list. A running task whose health is not known yet counts
  * neither as healthy nor as unhealthy.
  */
-function describeAppProblems(status: z.output<typeof appSchema>): readonly string[] {
-  const { id, instances, tasksStaged, tasksRunning, tasksHealthy, tasksUnhealthy } = status
-  if (status.deployments.length > 0) return [`${id} is being deployed`]
+function describeAppProblems(appStatus: z.output<typeof appSchema>): readonly string[] {
+  const { id, instances, tasksStaged, tasksRunning, tasksHealthy, tasksUnhealthy } = appStatus
+  if (appStatus.deployments.length > 0) return [`${id} is being deployed`]
   if (tasksRunning !== instances || tasksStaged > 0) return [`${id} runs ${tasksRunning} of ${instances}`]
-  if (status.healthChecks.length === 0) return []
+  if (appStatus.healthChecks.length === 0) return []
   if (tasksHealthy === instances && tasksUnhealthy === 0) return []
   return [`${id} has ${tasksHealthy} of ${instances} healthy`]
 }

@@ -17,10 +17,10 @@ const declineReasonLabels = new Map([
   ['InsufficientPorts', 'its ports'],
 ])
 
-const describeQueueEntry = ({ id, waits, declinedFor = '' }: LaunchQueueEntry): string =>
+const describeQueueEntry = ({ appId, waits, offerDeclineReason = '' }: LaunchQueueEntry): string =>
   waits === 'after-failures'
-    ? `${id} keeps failing`
-    : `${id} waits for ${declineReasonLabels.get(declinedFor) ?? 'an offer from Mesos'}`
+    ? `${appId} keeps failing`
+    : `${appId} waits for ${declineReasonLabels.get(offerDeclineReason) ?? 'an offer from Mesos'}`
 
 /**
  * Returns the deployments that can't start an instance, with a reason such as `/shop/web waits for memory`. Empty if
@@ -29,16 +29,16 @@ const describeQueueEntry = ({ id, waits, declinedFor = '' }: LaunchQueueEntry): 
 export async function findWaitingDeployments(
   marathon: HttpService,
   deployments: readonly MarathonDeployment[],
-): Promise<readonly { readonly id: string; readonly reason: string }[]> {
-  const queueEntryById = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(entry => [entry.id, entry]))
+): Promise<readonly { readonly id: string; readonly waitReason: string }[]> {
+  const queueEntryById = new Map((await fetchLaunchQueue(marathon).catch(() => [])).map(entry => [entry.appId, entry]))
   return deployments.flatMap(({ id, affectedApps, affectedPods }) => {
     const [queueEntry] = [...affectedApps, ...affectedPods].flatMap(appId => queueEntryById.get(appId) ?? [])
-    return queueEntry ? [{ id, reason: describeQueueEntry(queueEntry) }] : []
+    return queueEntry ? [{ id, waitReason: describeQueueEntry(queueEntry) }] : []
   })
 }
 
 /** Formats the reasons as a sentence suffix that starts with a colon. Empty if no deployment is waiting. */
-export function formatDeploymentWaitReasons(waitingDeployments: readonly { readonly reason: string }[]): string {
-  const reasons = waitingDeployments.map(({ reason }) => reason)
-  return reasons.length > 0 ? `: ${formatShortList(reasons, '; ')}` : ''
+export function formatDeploymentWaitReasons(waitingDeployments: readonly { readonly waitReason: string }[]): string {
+  const waitReasons = waitingDeployments.map(({ waitReason }) => waitReason)
+  return waitReasons.length > 0 ? `: ${formatShortList(waitReasons, '; ')}` : ''
 }

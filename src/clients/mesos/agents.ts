@@ -48,7 +48,7 @@ export interface MesosAgent {
   /** The agent's Mesos version. */
   readonly version?: string | undefined
   /** The agent's utilization. Null if it has not registered with the current leader yet. */
-  readonly used: AgentUtilization | null
+  readonly utilization: AgentUtilization | null
 }
 
 /**
@@ -68,24 +68,24 @@ export async function fetchRegisteredAgents(master: HttpService): Promise<readon
       address: addressOfPid(agent.pid),
       version: agent.version,
       standing: standingOf(agent),
-      used: usedOf(agent),
+      utilization: usedOf(agent),
     })),
     ...recoveredAgents
       .filter(({ id }) => !goneIds.has(id))
       .map(({ id, hostname }) => ({
         id,
         address: hostname,
-        used: null,
+        utilization: null,
         standing: deactivatedIds.has(id) ? ('deactivated' as const) : ('not active' as const),
       })),
   ]
 }
 
 /** True if the leader knows the agent only from the registry, and is waiting for it to register again. */
-export const isAwaitingReregistration = ({ used }: MesosAgent): boolean => used === null
+export const isAwaitingReregistration = ({ utilization }: MesosAgent): boolean => utilization === null
 
 /** Returns the address in an agent's pid: `10.0.0.5` for `slave(1)@10.0.0.5:5051`. */
-const addressOfPid = (pid: string): string => /@([^@]+):\d+$/.exec(pid)?.[1] ?? pid
+const addressOfPid = (agentPid: string): string => /@([^@]+):\d+$/.exec(agentPid)?.[1] ?? agentPid
 
 type Listed = z.output<typeof agentsSchema>['slaves'][number]
 

@@ -36,13 +36,13 @@ export type ResourceAmounts = z.output<typeof amountsSchema>
 export interface MesosAgentSummary {
   readonly hostname: string
   /** The names of the agent's attributes, except those that DC/OS sets. Includes `fault domain` if it has one. */
-  readonly attributes: readonly string[]
+  readonly attributeNames: readonly string[]
   readonly total: ResourceAmounts
   readonly usage: ResourceAmounts
   /** The reserved resources, by role. */
   readonly reserved: Readonly<Record<string, ResourceAmounts>>
   /** True if an operator has stopped new tasks from being scheduled on the agent. */
-  readonly deactivated: boolean
+  readonly isDeactivated: boolean
 }
 
 export interface MesosClusterSummary {
@@ -58,20 +58,20 @@ const builtInAttributes: readonly string[] = ['public_ip', 'os']
  * Fetches `/state-summary`, which is small because it counts tasks instead of listing them.
  * @throws UnexpectedResponseError
  */
-export async function fetchClusterSummary(leader: HttpService): Promise<MesosClusterSummary> {
-  const { slaves, frameworks } = await fetchLargeServiceJson(leader, '/state-summary', summarySchema)
+export async function fetchClusterSummary(leadingMaster: HttpService): Promise<MesosClusterSummary> {
+  const { slaves, frameworks } = await fetchLargeServiceJson(leadingMaster, '/state-summary', summarySchema)
   return {
     agents: slaves.map(
       ({ hostname, attributes, domain, resources: total, used_resources: usage, reserved_resources, deactivated }) => ({
         hostname,
-        attributes: [
+        attributeNames: [
           ...Object.keys(attributes).filter(attributeName => !builtInAttributes.includes(attributeName)),
           ...(domain === undefined ? [] : ['fault domain']),
         ],
         total,
         usage,
         reserved: reserved_resources,
-        deactivated,
+        isDeactivated: deactivated,
       }),
     ),
     lostFrameworks: frameworks.flatMap(({ name, active, connected }) => (active && connected ? [] : [name])),
@@ -82,21 +82,21 @@ export interface FrameworkConnection {
   readonly id: string
   readonly name: string
   /** False if its scheduler is disconnected or takes no offers. */
-  readonly canLaunch: boolean
+  readonly canLaunchTasks: boolean
   readonly runningTasks: number
 }
 
 /** @throws UnexpectedResponseError */
-export async function fetchFrameworkConnections(leader: HttpService): Promise<readonly FrameworkConnection[]> {
+export async function fetchFrameworkConnections(leadingMaster: HttpService): Promise<readonly FrameworkConnection[]> {
   const { frameworks } = await fetchLargeServiceJson(
-    leader,
+    leadingMaster,
     '/state-summary',
     z.object({ frameworks: frameworksSchema }),
   )
   return frameworks.map(({ id, name, active, connected, TASK_RUNNING: runningCount, TASK_KILLING: killingCount }) => ({
     id,
     name,
-    canLaunch: active && connected,
+    canLaunchTasks: active && connected,
     runningTasks: runningCount + killingCount,
   }))
 }
@@ -106,7 +106,7 @@ const rolesSchema = z.object({
 })
 
 /** Roles that at least one framework is subscribed to, connected or not. @throws UnexpectedResponseError */
-export async function fetchSubscribedRoles(leader: HttpService): Promise<ReadonlySet<string>> {
-  const { roles } = await fetchLargeServiceJson(leader, '/roles', rolesSchema)
+export async function fetchSubscribedRoles(leadingMaster: HttpService): Promise<ReadonlySet<string>> {
+  const { roles } = await fetchLargeServiceJson(leadingMaster, '/roles', rolesSchema)
   return new Set(roles.flatMap(({ name, frameworks }) => (frameworks.length > 0 ? [name] : [])))
 }

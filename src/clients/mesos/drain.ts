@@ -6,7 +6,7 @@ import { callOperatorApi } from './operator-call.ts'
 /** The first Mesos version that supports these calls. */
 export const minDrainMesosVersion = '1.9'
 
-const agent = (id: string) => ({ agent_id: { value: id } })
+const agent = (agentId: string) => ({ agent_id: { value: agentId } })
 
 /**
  * Kills all tasks on the agent, which can't be cancelled. `graceSeconds` is in seconds; null gives each task its own grace
@@ -25,9 +25,9 @@ export const drainMesosAgent = (master: HttpService, id: string, graceSeconds: n
   )
 
 /** Stops scheduling new tasks on the agent. Its current tasks keep running. @throws UnexpectedResponseError */
-export const deactivateMesosAgent = (master: HttpService, id: string): Promise<void> =>
-  callOperatorApi(master, { type: 'DEACTIVATE_AGENT', deactivate_agent: agent(id) }, 200)
+export const deactivateMesosAgent = (master: HttpService, agentId: string): Promise<void> =>
+  callOperatorApi(master, { type: 'DEACTIVATE_AGENT', deactivate_agent: agent(agentId) }, 200)
 
 /** Allows new tasks on the agent again. @throws UnexpectedResponseError, for example while the agent is draining */
-export const reactivateMesosAgent = (master: HttpService, id: string): Promise<void> =>
-  callOperatorApi(master, { type: 'REACTIVATE_AGENT', reactivate_agent: agent(id) }, 200)
+export const reactivateMesosAgent = (master: HttpService, agentId: string): Promise<void> =>
+  callOperatorApi(master, { type: 'REACTIVATE_AGENT', reactivate_agent: agent(agentId) }, 200)

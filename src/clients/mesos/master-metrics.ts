@@ -16,5 +16,5 @@ export const getOverlayLogRecoveredMetric = (metrics: MesosMetrics): number | un
   metrics['overlay/master/log/recovered']
 
 /** Fetches the flags of a master or an agent. */
-export const fetchMesosFlags = async (mesos: HttpService): Promise<Readonly<Record<string, string>>> =>
-  (await fetchServiceJson(mesos, '/flags', flagsSchema)).flags
+export const fetchMesosFlags = async (masterOrAgent: HttpService): Promise<Readonly<Record<string, string>>> =>
+  (await fetchServiceJson(masterOrAgent, '/flags', flagsSchema)).flags

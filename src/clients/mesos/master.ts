@@ -19,7 +19,7 @@ export interface MasterHealth {
   /** `registrar/log/recovered`: this replica of the registry's log is VOTING. */
   readonly recovered: boolean
   /** `registrar/log/ensemble_size`: masters that take part in the registry's log. */
-  readonly logMembers: number | undefined
+  readonly logMemberCount: number | undefined
   readonly uptimeSeconds: number
   /** The number of agents that the leader can't reach. A standby reports 0. */
   readonly unreachable: number
@@ -32,9 +32,9 @@ export interface MasterHealth {
  * 1.12).
  */
 export const hasLostReplicatedLogQuorum = (
-  { logMembers }: Pick<MasterHealth, 'logMembers'>,
+  { logMemberCount }: Pick<MasterHealth, 'logMemberCount'>,
   masterCount: number,
-): boolean => logMembers !== undefined && logMembers <= masterCount / 2
+): boolean => logMemberCount !== undefined && logMemberCount <= masterCount / 2
 
 /**
  * Reads a master's role and health from its metrics. `registrar/registry_size_bytes` appears only once the elected
@@ -47,7 +47,7 @@ export async function fetchMasterLeadershipAndRecovery(master: HttpService): Pro
   return {
     standing: isLeading ? 'leading' : isElected ? 'elected-not-recovered' : 'standby',
     recovered: metrics['registrar/log/recovered'] === 1,
-    logMembers: metrics['registrar/log/ensemble_size'],
+    logMemberCount: metrics['registrar/log/ensemble_size'],
     uptimeSeconds: metrics['master/uptime_secs'] ?? 0,
     unreachable: metrics['master/slaves_unreachable'] ?? 0,
     used: {
@@ -69,8 +69,8 @@ export async function fetchMesosClusterName(master: HttpService): Promise<string
  */
 export async function fetchReportedLeader(master: HttpService): Promise<string | undefined> {
   const response: ServiceResponse = await master.request({ path: '/redirect' })
-  const location = response.headers.location
-  if (response.status === 307 && location) return /^(?:https?:)?\/\/([^/:]+)/.exec(location)?.[1]
+  const locationHeader = response.headers.location
+  if (response.status === 307 && locationHeader) return /^(?:https?:)?\/\/([^/:]+)/.exec(locationHeader)?.[1]
   if (response.status === 503) return undefined
   parseJsonResponse(master, '/redirect', response, z.never())
   return undefined

@@ -21,16 +21,16 @@ const stateSchema = z.object({ agents: z.array(agentSchema).default([]) })
 
 /** Returns what the master has given each agent, or undefined if the overlay network is disabled. */
 export async function fetchOverlayAgents(master: HttpService): Promise<readonly OverlayAgent[] | undefined> {
-  const path = '/overlay-master/state'
-  const response = await master.request({ path, isLarge: true })
-  return response.status === 404 ? undefined : parseJsonResponse(master, path, response, stateSchema).agents
+  const requestPath = '/overlay-master/state'
+  const response = await master.request({ path: requestPath, isLarge: true })
+  return response.status === 404 ? undefined : parseJsonResponse(master, requestPath, response, stateSchema).agents
 }
 
 /** Returns what an agent has configured, or undefined if it has no overlay module. */
-export async function fetchOverlaysOfAgent(agent: HttpService): Promise<OverlayAgent | undefined> {
-  const path = '/overlay-agent/overlay'
-  const response = await agent.request({ path })
-  return response.status === 404 ? undefined : parseJsonResponse(agent, path, response, agentSchema)
+export async function fetchOverlaysOfAgent(agentService: HttpService): Promise<OverlayAgent | undefined> {
+  const requestPath = '/overlay-agent/overlay'
+  const response = await agentService.request({ path: requestPath })
+  return response.status === 404 ? undefined : parseJsonResponse(agentService, requestPath, response, agentSchema)
 }
 
 export interface AgentSubnets {

@@ -38,7 +38,7 @@ interface AgentReservations {
 export interface ClusterReservations {
   readonly agents: readonly AgentReservations[]
   /** The number of agents that have not re-registered since the leader changed. Their reservations are unknown. */
-  readonly awaitedCount: number
+  readonly awaitedAgentCount: number
 }
 
 /**
@@ -47,14 +47,14 @@ export interface ClusterReservations {
  */
 export async function fetchReservations(master: HttpService): Promise<ClusterReservations> {
   const { slaves, recovered_slaves: recoveredAgents } = await fetchLargeServiceJson(master, '/slaves', responseSchema)
-  const agents = slaves.map(({ id, hostname, reserved_resources_full: resourcesByRole }) => ({
+  const agentReservations = slaves.map(({ id, hostname, reserved_resources_full: resourcesByRole }) => ({
     id,
     hostname,
     resources: Object.entries(resourcesByRole).flatMap(([role, resources]) =>
       resources.filter(isDynamic).map(resource => ({ role, resource: resource })),
     ),
   }))
-  return { agents, awaitedCount: recoveredAgents.length }
+  return { agents: agentReservations, awaitedAgentCount: recoveredAgents.length }
 }
 
 /**

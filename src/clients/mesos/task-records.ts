@@ -67,17 +67,17 @@ export interface TasksOfAgent {
   /** Undefined if the agent has never registered. */
   readonly id: string | undefined
   /** When the agent's process started, in seconds since 1970. */
-  readonly startedAt: number
+  readonly startedAtSeconds: number
   readonly tasks: readonly TaskRecord[]
 }
 
 /** Returns the tasks that an agent knows, even while there is no master. @throws UnexpectedResponseError */
-export async function fetchTasksFromAgent(agent: HttpService): Promise<TasksOfAgent> {
-  const agentState = await fetchLargeServiceJson(agent, '/state', agentSchema)
+export async function fetchTasksFromAgent(agentService: HttpService): Promise<TasksOfAgent> {
+  const agentState = await fetchLargeServiceJson(agentService, '/state', agentSchema)
   const listTasks = (executors: z.output<typeof executorsSchema>) =>
     executors.flatMap(executor => [...asEnded(executor.completed_tasks), ...executor.queued_tasks, ...executor.tasks])
-  const tasks = [...agentState.completed_frameworks, ...agentState.frameworks].flatMap(framework =>
+  const taskRecords = [...agentState.completed_frameworks, ...agentState.frameworks].flatMap(framework =>
     toRecords(framework, [...asEnded(listTasks(framework.completed_executors)), ...listTasks(framework.executors)]),
   )
-  return { id: agentState.id || undefined, startedAt: agentState.start_time, tasks }
+  return { id: agentState.id || undefined, startedAtSeconds: agentState.start_time, tasks: taskRecords }
 }

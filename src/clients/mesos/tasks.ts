@@ -27,9 +27,9 @@ export interface MesosTask {
 export async function fetchMesosTasks(master: HttpService): Promise<readonly MesosTask[]> {
   const { frameworks } = await fetchLargeServiceJson(master, '/frameworks', responseSchema)
   return frameworks.flatMap(({ tasks, ...framework }) =>
-    tasks.map(({ id, slave_id: agent, state }) => ({
+    tasks.map(({ id, slave_id: agentId, state }) => ({
       id,
-      agent,
+      agent: agentId,
       hasEnded: getTaskOutcome({ state }) !== 'running',
       framework,
     })),

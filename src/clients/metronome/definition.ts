@@ -13,8 +13,8 @@ type Fields = Readonly<Record<string, Json>>
 
 /** Returns the job without its past runs and its schedules, which have their own endpoint. */
 export function getJobWithoutSchedulesAndRuns(job: MetronomeJob): Fields {
-  const { schedules: _, history, historySummary, activeRuns, ...spec } = asJson(job)
-  return spec
+  const { schedules: _, history, historySummary, activeRuns, ...jobSpec } = asJson(job)
+  return jobSpec
 }
 
 /**
@@ -22,12 +22,12 @@ export function getJobWithoutSchedulesAndRuns(job: MetronomeJob): Fields {
  * of requests refuses IS at least up to 0.6.11 (dcos/metronome PlacementSpec.scala, jobspec.schema.json).
  */
 export function toSubmittableJob(job: MetronomeJob): Fields {
-  const spec = getJobWithoutSchedulesAndRuns(job)
-  const placement = isObject(spec.run) && spec.run.placement
+  const jobSpec = getJobWithoutSchedulesAndRuns(job)
+  const placement = isObject(jobSpec.run) && jobSpec.run.placement
   const constraints = isObject(placement) && Array.isArray(placement.constraints) ? placement.constraints : []
   for (const constraint of constraints)
     if (isObject(constraint) && constraint.operator === 'IS') Reflect.set(constraint, 'operator', 'EQ')
-  return spec
+  return jobSpec
 }
 
 /** Returns the job's schedules by id. */
@@ -39,7 +39,7 @@ export const getJobSchedules = (job: MetronomeJob): ReadonlyMap<string, Fields> 
     }),
   )
 
-const asJson = (value: object): Fields => JSON.parse(JSON.stringify(value))
+const asJson = (jobOrSchedule: object): Fields => JSON.parse(JSON.stringify(jobOrSchedule))
 
 const defaults: JsonFieldDefaults = {
   env: 'user-defined',
@@ -66,33 +66,33 @@ const defaults: JsonFieldDefaults = {
   enabled: [true],
 }
 
-export const isSameJobSpec = (a: MetronomeJob, b: MetronomeJob): boolean =>
-  isSameJsonIgnoringDefaults(toSubmittableJob(a), toSubmittableJob(b), defaults)
+export const isSameJobSpec = (job: MetronomeJob, otherJob: MetronomeJob): boolean =>
+  isSameJsonIgnoringDefaults(toSubmittableJob(job), toSubmittableJob(otherJob), defaults)
 
-export const isSameJobSchedule = (a: Fields | undefined, b: Fields | undefined): boolean =>
-  a !== undefined && b !== undefined && isSameJsonIgnoringDefaults(a, b, defaults)
+export const isSameJobSchedule = (schedule: Fields | undefined, otherSchedule: Fields | undefined): boolean =>
+  schedule !== undefined && otherSchedule !== undefined && isSameJsonIgnoringDefaults(schedule, otherSchedule, defaults)
 
 /**
  * Returns the names of the fields and schedules that differ between two jobs, never their values. Empty if nothing
  * differs.
  */
-export function diffJobs(wantedJob: MetronomeJob, liveJob: MetronomeJob): readonly string[] {
-  const wantedSpec = toSubmittableJob(wantedJob)
+export function diffJobs(desiredJob: MetronomeJob, liveJob: MetronomeJob): readonly string[] {
+  const desiredSpec = toSubmittableJob(desiredJob)
   const liveSpec = toSubmittableJob(liveJob)
-  const runSpecs = [wantedSpec.run, liveSpec.run].map(runSpec => (isObject(runSpec) ? runSpec : {}))
-  const [wantedRun = {}, liveRun = {}] = runSpecs
+  const runSpecs = [desiredSpec.run, liveSpec.run].map(runSpec => (isObject(runSpec) ? runSpec : {}))
+  const [desiredRunSpec = {}, liveRun = {}] = runSpecs
   const diffFields = (fieldsA: Fields, fieldsB: Fields) =>
     [...new Set([...Object.keys(fieldsA), ...Object.keys(fieldsB)])].filter(
       fieldName => !isSameJsonIgnoringDefaults(fieldsA[fieldName], fieldsB[fieldName], defaults, fieldName),
     )
-  const changedTopFields = diffFields(wantedSpec, liveSpec).filter(fieldName => fieldName !== 'run')
-  const wantedSchedules = getJobSchedules(wantedJob)
+  const changedTopFields = diffFields(desiredSpec, liveSpec).filter(fieldName => fieldName !== 'run')
+  const desiredSchedules = getJobSchedules(desiredJob)
   const liveSchedules = getJobSchedules(liveJob)
-  const changedScheduleIds = [...new Set([...wantedSchedules.keys(), ...liveSchedules.keys()])].filter(
-    scheduleId => !isSameJobSchedule(wantedSchedules.get(scheduleId), liveSchedules.get(scheduleId)),
+  const changedScheduleIds = [...new Set([...desiredSchedules.keys(), ...liveSchedules.keys()])].filter(
+    scheduleId => !isSameJobSchedule(desiredSchedules.get(scheduleId), liveSchedules.get(scheduleId)),
   )
   return [
-    ...[...changedTopFields, ...diffFields(wantedRun, liveRun).map(fieldName => `run.${fieldName}`)].toSorted(),
+    ...[...changedTopFields, ...diffFields(desiredRunSpec, liveRun).map(fieldName => `run.${fieldName}`)].toSorted(),
     ...changedScheduleIds.map(scheduleId => `schedule ${scheduleId}`),
   ]
 }
@@ -116,11 +116,11 @@ export function isEachJobPartOldOrRestored(
 ): boolean {
   const isKnown = (jobPart: Fields) => oldHashes.includes(hashJson(jobPart))
   const spec = isKnown(getJobWithoutSchedulesAndRuns(living)) || (wanted !== undefined && isSameJobSpec(living, wanted))
-  const wantedSchedules = wanted ? getJobSchedules(wanted) : new Map<string, Fields>()
+  const desiredSchedules = wanted ? getJobSchedules(wanted) : new Map<string, Fields>()
   return (
     spec &&
     [...getJobSchedules(living)].every(
-      ([scheduleId, schedule]) => isKnown(schedule) || isSameJobSchedule(schedule, wantedSchedules.get(scheduleId)),
+      ([scheduleId, schedule]) => isKnown(schedule) || isSameJobSchedule(schedule, desiredSchedules.get(scheduleId)),
     )
   )
 }

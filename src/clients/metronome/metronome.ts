@@ -38,9 +38,9 @@ export const fetchAllJobs = (metronome: HttpService): Promise<readonly Metronome
 
 /** Returns a job with its schedules, or undefined if it does not exist. @throws UnexpectedResponseError */
 export async function fetchJob(metronome: HttpService, jobId: string): Promise<MetronomeJob | undefined> {
-  const path = `/v1/jobs/${encodeURIComponent(jobId)}?embed=schedules`
-  const response = await metronome.request({ path })
-  return response.status === 404 ? undefined : parseJsonResponse(metronome, path, response, jobSchema)
+  const requestPath = `/v1/jobs/${encodeURIComponent(jobId)}?embed=schedules`
+  const response = await metronome.request({ path: requestPath })
+  return response.status === 404 ? undefined : parseJsonResponse(metronome, requestPath, response, jobSchema)
 }
 
 /**

@@ -14,12 +14,12 @@ type ChooseKeys = (agentKeys: readonly string[]) => readonly string[]
 
 export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
   readonly #socketPath: string
-  readonly #choose: ChooseKeys
+  readonly #chooseKeys: ChooseKeys
 
   constructor(socketPath: string, chooseKeys: ChooseKeys) {
     super(socketPath)
     this.#socketPath = socketPath
-    this.#choose = chooseKeys
+    this.#chooseKeys = chooseKeys
   }
 
   override getIdentities(onIdentities: IdentityCallback<ParsedKey>): void {
@@ -28,7 +28,7 @@ export class SelectiveSshAgent extends ssh2.OpenSSHAgent {
       return parsedKey instanceof Error ? [] : [parsedKey]
     }
     listAgentKeys(this.#socketPath)
-      .then(agentKeys => this.#choose(agentKeys).flatMap(parseWireKey))
+      .then(agentKeys => this.#chooseKeys(agentKeys).flatMap(parseWireKey))
       .then(chosenKeys => onIdentities(null, chosenKeys), onIdentities)
   }
 }
@@ -37,19 +37,19 @@ async function listAgentKeys(socketPath: string): Promise<readonly string[]> {
   // An agent that never answers must not keep the process alive after the login has timed out.
   const socket = connect({ path: socketPath }).unref()
   socket.write(encodeSshString(Uint8Array.of(requestIdentities)))
-  let response = Buffer.alloc(0)
+  let responseBytes = Buffer.alloc(0)
   for await (const chunk of socket) {
-    response = Buffer.concat([response, chunk])
-    if (response.length > maxAnswerBytes + 4) break
-    if (response.length < 5 || response.length < 4 + response.readUInt32BE()) continue
-    if (response[4] !== identitiesAnswer) break
-    const reader = createSshWireReader(response.subarray(5))
-    const keys: string[] = []
-    for (let keysLeft = reader.number(); keysLeft > 0; keysLeft--) {
-      keys.push(reader.string().toString('base64'))
+    responseBytes = Buffer.concat([responseBytes, chunk])
+    if (responseBytes.length > maxAnswerBytes + 4) break
+    if (responseBytes.length < 5 || responseBytes.length < 4 + responseBytes.readUInt32BE()) continue
+    if (responseBytes[4] !== identitiesAnswer) break
+    const reader = createSshWireReader(responseBytes.subarray(5))
+    const base64Keys: string[] = []
+    for (let remainingKeyCount = reader.number(); remainingKeyCount > 0; remainingKeyCount--) {
+      base64Keys.push(reader.string().toString('base64'))
       reader.string() // The key's comment.
     }
-    return keys
+    return base64Keys
   }
   throw new OperationError('it gave no list of keys')
 }

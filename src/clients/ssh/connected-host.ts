@@ -31,9 +31,9 @@ export class ConnectedHost implements Host {
   readonly name: string
   readonly address: string
   readonly #connection: SshConnection
-  readonly #relays: TcpRelayPool | undefined
-  readonly #sudo: SudoSettings
-  #forwards = true
+  readonly #relayPool: TcpRelayPool | undefined
+  readonly #sudoSettings: SudoSettings
+  #canForwardTcp = true
 
   /** @param relayPool the fallback for a node whose sshd does not allow TCP forwarding */
   constructor(
@@ -46,8 +46,8 @@ export class ConnectedHost implements Host {
     this.name = nodeName
     this.address = address
     this.#connection = connection
-    this.#relays = relayPool
-    this.#sudo = sudoSettings
+    this.#relayPool = relayPool
+    this.#sudoSettings = sudoSettings
   }
 
   async run(script: string, options: RunScriptOptions): Promise<ScriptResult> {
@@ -87,12 +87,12 @@ export class ConnectedHost implements Host {
       as: runAs,
       args,
       stdin,
-      sudo: this.#sudo,
-      strict: true,
+      sudoSettings: this.#sudoSettings,
+      failsOnNonZeroExit: true,
       idleTimeoutMs,
     }
-    const startedAt = performance.now()
-    const logOutcome = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
+    const startMs = performance.now()
+    const logOutcome = (outcome: string) => logOperation({ kind: 'script', node: this.name, purpose }, startMs, outcome)
     const runningScript = startRemoteScript(this.#connection, invocation, { timeoutMs: idleTimeoutMs, signal })
     runningScript
       .then(({ ended }) => ended)
@@ -111,16 +111,16 @@ export class ConnectedHost implements Host {
     { timeoutMs, loopback = false }: { readonly timeoutMs: number; readonly loopback?: boolean },
   ): Promise<Duplex> {
     const targetAddress = loopback ? '127.0.0.1' : this.address
-    if (this.#forwards || !this.#relays) {
+    if (this.#canForwardTcp || !this.#relayPool) {
       try {
         const tunnel = await this.#connection.forward(targetAddress, port, { timeoutMs })
         return rememberTunnelSshConnection(this.#connection, tunnel)
       } catch (error) {
-        if (!(error instanceof ForwardingRefusedError) || !this.#relays) throw error
-        this.#forwards = false
+        if (!(error instanceof ForwardingRefusedError) || !this.#relayPool) throw error
+        this.#canForwardTcp = false
       }
     }
-    return this.#relays.connect(this.name, targetAddress, port, { timeoutMs })
+    return this.#relayPool.connect(this.name, targetAddress, port, { timeoutMs })
   }
 
   http(httpRequest: HttpRequest): Promise<ServiceResponse> {
@@ -159,22 +159,22 @@ export class ConnectedHost implements Host {
   }
 
   async #collect(script: string, options: RunScriptOptions): Promise<ScriptResult> {
-    const { purpose, runAs, args = [], stdin, timeoutMs, signal, maxBytes = defaultMaxOutputBytes } = options
+    const { purpose, runAs, args = [], stdin, timeoutMs, signal, maxOutputBytes = defaultMaxOutputBytes } = options
     const invocation = {
       purpose,
       script: withVariables(script, options.variables),
       as: runAs,
       args,
       stdin,
-      sudo: this.#sudo,
-      strict: false,
+      sudoSettings: this.#sudoSettings,
+      failsOnNonZeroExit: false,
       idleTimeoutMs: undefined,
     }
     const { stdout, ended, cut, onSent } = await startRemoteScript(this.#connection, invocation, { timeoutMs, signal })
     const deadline = startExtendableDeadline(this.#connection, timeoutMs, error =>
       cut(error ?? this.#connection.timeoutError('a script', timeoutMs)),
     )
-    onSent(deadline.moved)
+    onSent(deadline.countMovedBytes)
     const abortScript = () => cut(this.#connection.abortError('a script'))
     signal?.addEventListener('abort', abortScript, { once: true })
     if (signal?.aborted) abortScript()
@@ -184,10 +184,10 @@ export class ConnectedHost implements Host {
       for await (const chunk of stdout) {
         stdoutChunks.push(chunk)
         outputByteCount += chunk.length
-        deadline.moved(chunk.length)
-        if (outputByteCount > maxBytes)
+        deadline.countMovedBytes(chunk.length)
+        if (outputByteCount > maxOutputBytes)
           throw new TooMuchOutputError(this.name, {
-            what: `a script on ${this.name} printed more than ${maxBytes} bytes`,
+            what: `a script on ${this.name} printed more than ${maxOutputBytes} bytes`,
           })
       }
       return { ...(await ended), stdout: Buffer.concat(stdoutChunks).toString('utf8') }

@@ -42,16 +42,16 @@ export class SshConnection {
   readonly heartbeat: Heartbeat
   readonly #client: Client
   readonly #dropListeners = new Set<(error: NodeError) => void>()
-  readonly #queue: { resolve(): void; over(): boolean }[] = []
-  #sessions = 0
-  #forwards = 0
-  #usedAt = performance.now()
+  readonly #sessionWaiters: { resolve(): void; isWaitOver(): boolean }[] = []
+  #sessionCount = 0
+  #tunnelCount = 0
+  #lastUsedMs = performance.now()
   #dropError: NodeError | undefined
 
   /** `client` must be logged in. */
-  constructor(node: string, user: string, client: Client, heartbeat: Heartbeat) {
+  constructor(nodeName: string, user: string, client: Client, heartbeat: Heartbeat) {
     this.heartbeat = heartbeat
-    this.node = node
+    this.node = nodeName
     this.user = user
     this.#client = client
     client.on('error', error => this.#drop(error.message))
@@ -96,12 +96,12 @@ export class SshConnection {
 
   /** Milliseconds since the connection was last used; 0 while a channel is open. */
   get idleMs(): number {
-    return this.#sessions + this.#forwards > 0 ? 0 : performance.now() - this.#usedAt
+    return this.#sessionCount + this.#tunnelCount > 0 ? 0 : performance.now() - this.#lastUsedMs
   }
 
   /** Resets the idle time for a caller who is about to use the connection. */
   markUsed(): void {
-    this.#usedAt = performance.now()
+    this.#lastUsedMs = performance.now()
   }
 
   /**
@@ -117,17 +117,17 @@ export class SshConnection {
       ...waitLimits,
       timeoutMs: Math.max(1, waitLimits.timeoutMs - (performance.now() - execStartMs)),
     })
-    const release = await this.#session(waitLimits)
+    const releaseSession = await this.#session(waitLimits)
     try {
       for (;;) {
         const channel = await this.#open(command, getLimitsLeft())
-        if (channel !== 'taken') return { channel: channel, release }
+        if (channel !== 'taken') return { channel: channel, release: releaseSession }
         await this.wait<void>('waiting for a session (see MaxSessions in sshd_config)', getLimitsLeft(), resolve => {
           setTimeout(resolve, sessionRetryDelayMs)
         })
       }
     } catch (error) {
-      release()
+      releaseSession()
       throw error
     }
   }
@@ -137,16 +137,16 @@ export class SshConnection {
     command: string,
     waitLimits: SshWaitOptions,
   ): Promise<Awaited<ReturnType<SshConnection['exec']>> | undefined> {
-    if (this.#sessions === 0) return this.exec(command, waitLimits)
-    if (this.#sessions >= maxSessions) return undefined
-    const release = await this.#session(waitLimits)
+    if (this.#sessionCount === 0) return this.exec(command, waitLimits)
+    if (this.#sessionCount >= maxSessions) return undefined
+    const releaseSession = await this.#session(waitLimits)
     try {
       const channel = await this.#open(command, waitLimits)
-      if (channel !== 'taken') return { channel: channel, release }
-      release()
+      if (channel !== 'taken') return { channel: channel, release: releaseSession }
+      releaseSession()
       return undefined
     } catch (error) {
-      release()
+      releaseSession()
       throw error
     }
   }
@@ -174,10 +174,10 @@ export class SshConnection {
    */
   async forward(address: string, port: number, limits: SshWaitOptions): Promise<Duplex> {
     const onTunnelClose = () => {
-      this.#forwards -= 1
-      this.#usedAt = performance.now()
+      this.#tunnelCount -= 1
+      this.#lastUsedMs = performance.now()
     }
-    this.#forwards += 1
+    this.#tunnelCount += 1
     try {
       const tunnel = await this.wait<Duplex>(`connecting to ${address}:${port}`, limits, (resolve, reject, isOver) => {
         this.#client.forwardOut('127.0.0.1', 0, address, port, (error, channel) => {
@@ -252,20 +252,20 @@ export class SshConnection {
   }
 
   async #session(waitLimits: SshWaitOptions): Promise<() => void> {
-    if (this.#sessions < maxSessions) this.#sessions += 1
+    if (this.#sessionCount < maxSessions) this.#sessionCount += 1
     else
       await this.wait<void>('waiting for other sessions', waitLimits, (resolve, _reject, isSettled) => {
-        this.#queue.push({ resolve, over: isSettled })
+        this.#sessionWaiters.push({ resolve, isWaitOver: isSettled })
       })
     let isReleased = false
     return () => {
       if (isReleased) return
       isReleased = true
-      this.#usedAt = performance.now()
-      let nextWaiter = this.#queue.shift()
-      while (nextWaiter?.over()) nextWaiter = this.#queue.shift()
+      this.#lastUsedMs = performance.now()
+      let nextWaiter = this.#sessionWaiters.shift()
+      while (nextWaiter?.isWaitOver()) nextWaiter = this.#sessionWaiters.shift()
       if (nextWaiter) nextWaiter.resolve()
-      else this.#sessions -= 1
+      else this.#sessionCount -= 1
     }
   }
 

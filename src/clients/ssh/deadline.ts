@@ -3,7 +3,7 @@ import type { NodeError } from './errors.ts'
 
 export interface ExtendableDeadline {
   /** Counts bytes that were sent or received. */
-  moved(byteCount: number): void
+  countMovedBytes(byteCount: number): void
   clear(): void
 }
 
@@ -40,13 +40,13 @@ export function startExtendableDeadline(
   }
   const timer = setTimeout(async () => {
     const periodStartMs = timerStartMs
-    const error = await connection.troubleSince(periodStartMs)
+    const connectionError = await connection.troubleSince(periodStartMs)
     if (isCleared || timerStartMs !== periodStartMs) return
-    if (error && extensionCount++ < maxExtensions) restartTimer()
-    else onExpire(error)
+    if (connectionError && extensionCount++ < maxExtensions) restartTimer()
+    else onExpire(connectionError)
   }, timeoutMs)
   return {
-    moved(byteCount) {
+    countMovedBytes(byteCount) {
       bytesMoved += byteCount
       if (bytesMoved < minBytesToExtendDeadline || isCleared) return
       bytesMoved = 0

@@ -47,7 +47,7 @@ const algorithmsByKeyType: Readonly<Record<string, ServerHostKeyAlgorithm[]>> = 
 const hostKeyTypes: readonly string[] = Object.keys(algorithmsByKeyType)
 
 function hostKeyAlgorithms(keyTypes: readonly string[]): ServerHostKeyAlgorithm[] {
-  return hostKeyTypes.filter(type => keyTypes.includes(type)).flatMap(type => algorithmsByKeyType[type] ?? [])
+  return hostKeyTypes.filter(keyType => keyTypes.includes(keyType)).flatMap(type => algorithmsByKeyType[type] ?? [])
 }
 
 /**
@@ -56,19 +56,19 @@ function hostKeyAlgorithms(keyTypes: readonly string[]): ServerHostKeyAlgorithm[
  */
 export async function dialSsh(
   target: SshTarget,
-  keepalive: LoginTimeoutAndKeepalive,
+  timeouts: LoginTimeoutAndKeepalive,
   jump?: SshConnection,
 ): Promise<SshConnection> {
   const { host, port, proxyCommand, addressFamily: family = 0 } = target
-  if (proxyCommand) return logIn(target, keepalive, new ProxyProcess(proxyCommand), undefined)
+  if (proxyCommand) return logIn(target, timeouts, new ProxyProcess(proxyCommand), undefined)
   // Without noDelay, two packets of the handshake in a row would wait 40 ms for a delayed acknowledgement.
-  if (!jump) return logIn(target, keepalive, coalesceWrites(connect({ host, port, family, noDelay: true })), undefined)
-  const tunnel = await jump.forward(host, port, { timeoutMs: keepalive.connectTimeoutMs }).catch((error: unknown) => {
+  if (!jump) return logIn(target, timeouts, coalesceWrites(connect({ host, port, family, noDelay: true })), undefined)
+  const tunnel = await jump.forward(host, port, { timeoutMs: timeouts.connectTimeoutMs }).catch((error: unknown) => {
     throw tunnelError(target, jump.node, error)
   })
   // ssh2's ChaCha20 has one nonce buffer for all connections. The jump host's packet must not be encrypted in the
   // middle of the node's, so the writes are put off.
-  const connection = await logIn(target, keepalive, coalesceWrites(tunnel), jump)
+  const connection = await logIn(target, timeouts, coalesceWrites(tunnel), jump)
   connection.onDrop(jump.onDrop(({ message }) => connection.close(message)))
   return connection
 }
@@ -107,12 +107,12 @@ function unreachableError(target: SshTarget, socket: Duplex, reason: string, cau
   ]
   if (!(socket instanceof ProxyProcess))
     return new NodeUnreachableError(target.name, { what: `${message}: ${reason}`, state, next: suggestions, cause })
-  const causeText = socket.ending === undefined ? reason : `it ended with ${socket.ending}`
+  const causeText = socket.exitDescription === undefined ? reason : `it ended with ${socket.exitDescription}`
   return new ProxyCommandFailedError(target.name, formatOutputTail(redactSecrets(socket.stderr, []).text), {
-    what: `${message} through the ProxyCommand in ${target.proxyCommand?.location}: ${causeText}`,
+    what: `${message} through the ProxyCommand in ${target.proxyCommand?.fileAndLine}: ${causeText}`,
     state,
     next:
-      socket.ending === 'exit 127'
+      socket.exitDescription === 'exit 127'
         ? ['name its program by the whole path: a nightly backup has a short PATH']
         : [...suggestions, 'if it asks you for something, log in to its service first: dcosctl gives it no terminal'],
   })
@@ -120,14 +120,14 @@ function unreachableError(target: SshTarget, socket: Duplex, reason: string, cau
 
 function logIn(
   target: SshTarget,
-  keepalive: LoginTimeoutAndKeepalive,
+  timeouts: LoginTimeoutAndKeepalive,
   socket: Duplex,
   jump: SshConnection | undefined,
 ): Promise<SshConnection> {
   const client = new ssh2.Client()
   const { promise, resolve, reject } = Promise.withResolvers<SshConnection>()
   const login = new SshLogin(target)
-  let refusal: NodeError | undefined
+  let hostKeyError: NodeError | undefined
   let isSettled = false
   const failLogin = (error: NodeError) => {
     if (isSettled) return
@@ -138,11 +138,11 @@ function logIn(
     reject(error)
   }
   const failAsUnreachable = (reason: string, cause?: unknown) =>
-    failLogin(refusal ?? unreachableError(target, socket, reason, cause))
-  const onRefused = () => failLogin(loginRefusedError(target, login.record))
+    failLogin(hostKeyError ?? unreachableError(target, socket, reason, cause))
+  const onLoginRefused = () => failLogin(loginRefusedError(target, login.record))
   const loginTimer = setTimeout(
-    () => failAsUnreachable(`no login within ${keepalive.connectTimeoutMs / 1000} s`),
-    keepalive.connectTimeoutMs,
+    () => failAsUnreachable(`no login within ${timeouts.connectTimeoutMs / 1000} s`),
+    timeouts.connectTimeoutMs,
   )
 
   client.on('ready', () => {
@@ -150,12 +150,12 @@ function logIn(
     isSettled = true
     clearTimeout(loginTimer)
     resolve(
-      new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, keepalive, jump?.heartbeat)),
+      new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, timeouts, jump?.heartbeat)),
     )
   })
   client.on('error', error => {
-    if (error.level === 'agent') login.record.attempts.push(`the agent failed (${error.message})`)
-    else if (error.level === 'client-authentication') onRefused()
+    if (error.level === 'agent') login.record.attemptDescriptions.push(`the agent failed (${error.message})`)
+    else if (error.level === 'client-authentication') onLoginRefused()
     else if (/too many authentication failures/i.test(error.message))
       failLogin(loginRefusedError(target, login.record, true))
     else if (/no matching host key/i.test(error.message) && target.known.length) failLogin(noSuchKeyTypeError(target))
@@ -174,16 +174,16 @@ function logIn(
       readyTimeout: 0, // The timer above covers the login, and the TCP connect too.
       algorithms: { cipher: ciphers, ...(keyAlgorithms.length ? { serverHostKey: keyAlgorithms } : {}) },
       hostVerifier: (offeredHostKey: Buffer) => {
-        refusal = findHostKeyError(target, offeredHostKey)
-        return refusal === undefined
+        hostKeyError = findHostKeyError(target, offeredHostKey)
+        return hostKeyError === undefined
       },
       authHandler: (_left, _partial, tryMethod) => {
         const nextMethod = loginMethods.next()
-        if (nextMethod.done) onRefused()
+        if (nextMethod.done) onLoginRefused()
         else tryMethod(nextMethod.value)
       },
     })
-    login.watchAnswers(client, onRefused)
+    login.watchAnswers(client, onLoginRefused)
   } catch (error) {
     failAsUnreachable(error instanceof Error ? error.message : String(error), error)
   }

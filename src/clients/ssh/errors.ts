@@ -31,14 +31,14 @@ export class NodeUnreachableError extends LoggableError {}
 
 /** A ProxyCommand opened no connection. What it printed is in the message, but not in the debug log. */
 export class ProxyCommandFailedError extends NodeUnreachableError {
-  readonly #withoutOutput: string
-  constructor(node: string, output: string, details: ErrorDetails & { readonly what: string }) {
-    super(node, { ...details, what: output ? `${details.what}: ${output}` : details.what })
-    this.#withoutOutput = details.what
+  readonly #messageWithoutOutput: string
+  constructor(node: string, commandOutput: string, details: ErrorDetails & { readonly what: string }) {
+    super(node, { ...details, what: commandOutput ? `${details.what}: ${commandOutput}` : details.what })
+    this.#messageWithoutOutput = details.what
   }
 
   override get logText(): string {
-    return this.#withoutOutput
+    return this.#messageWithoutOutput
   }
 }
 
@@ -120,15 +120,15 @@ export class TooMuchOutputError extends NodeError {}
 export class ScriptFailedError extends NodeError {
   readonly exit: number
   readonly stderr: string
-  constructor(node: string, exit: number, stderr: string, purpose: string) {
+  constructor(node: string, exitCode: number, stderr: string, purpose: string) {
     super(node, {
-      what: `${purpose} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}`,
+      what: `${purpose} on ${node} ended with exit ${exitCode}${stderr.trim() ? `: ${formatOutputTail(stderr)}` : ''}`,
       // dash prints "I/O error" when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
         next: [suggest`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
       }),
     })
-    this.exit = exit
+    this.exit = exitCode
     this.stderr = stderr
   }
 }
@@ -148,9 +148,9 @@ export class StaleFencingTokenError extends NodeError {}
 /** The node runs another step. Only one runs at a time. */
 export class AnotherStepRunningError extends NodeError {
   readonly atWork: RunningStep
-  constructor(node: string, runningStep: RunningStep, wantedStep: string) {
+  constructor(node: string, runningStep: RunningStep, requestedStep: string) {
     super(node, {
-      what: `${describeRunningStep(node, runningStep)}: ${wantedStep} was not started`,
+      what: `${describeRunningStep(node, runningStep)}: ${requestedStep} was not started`,
       state: 'Nothing was started.',
       next: [`wait until ${runningStep.unit}.service has ended on ${node}`],
     })

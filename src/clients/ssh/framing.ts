@@ -33,31 +33,31 @@ export const hasSudoPromptedTwice = (stderr: string): boolean => stderr.split(su
  * in English, so that we can recognize them.
  */
 export function buildRemoteScriptRunnerCommand(markToken: string, sudoMode: SudoMode): string {
-  const shellCommand = `/bin/sh -c ${shellQuote(bootstrapScript)} dcosctl ${markToken}`
+  const bootstrapCommand = `/bin/sh -c ${shellQuote(bootstrapScript)} dcosctl ${markToken}`
   switch (sudoMode) {
     case 'none':
-      return `exec env LC_ALL=C ${shellCommand}`
+      return `exec env LC_ALL=C ${bootstrapCommand}`
     case 'without-password':
-      return `exec env LC_ALL=C sudo -n -- ${shellCommand}`
+      return `exec env LC_ALL=C sudo -n -- ${bootstrapCommand}`
     case 'with-password':
-      return `exec env LC_ALL=C sudo -S -p ${sudoPrompt} -- ${shellCommand}`
+      return `exec env LC_ALL=C sudo -S -p ${sudoPrompt} -- ${bootstrapCommand}`
   }
 }
 
 /** Builds the header and script that are sent once the node is ready. The script's own stdin follows them. */
 export function buildScriptPayload(markToken: string, script: string, args: readonly string[]): Buffer {
-  const body = Buffer.from(`set -- ${args.map(shellQuote).join(' ')}\n${script}\n`)
-  return Buffer.concat([Buffer.from(`${markToken} ${body.length}\n`), body])
+  const scriptBytes = Buffer.from(`set -- ${args.map(shellQuote).join(' ')}\n${script}\n`)
+  return Buffer.concat([Buffer.from(`${markToken} ${scriptBytes.length}\n`), scriptBytes])
 }
 
 /** Extracts the script's output from the bytes on the SSH channel. */
 export interface ScriptOutputParser {
   /** Returns the bytes of this chunk that belong to the script's output. */
-  take(chunk: Buffer): Buffer
+  extractOutput(chunk: Buffer): Buffer
   /** Returns the bytes held back as the possible start of a mark. Call this when the channel has ended. */
   rest(): Buffer
   /** Whether the start mark was seen. */
-  readonly hasBegun: boolean
+  readonly isReady: boolean
   /** The script's exit code, once the exit mark has been seen. */
   readonly exit: number | undefined
 }
@@ -70,53 +70,53 @@ const exitMarkLength = (markToken: string): number => markToken.length + 11
  * Creates a parser for stdout (with `hasExitMark`) or stderr (start mark only). Everything before the start mark is
  * dropped.
  */
-export function createScriptOutputParser(token: string, hasExitMark: boolean): ScriptOutputParser {
-  const readyMark = Buffer.from(`\n${token} ready\n`)
-  const exitMarkPrefix = Buffer.from(`\n${token} exit `)
+export function createScriptOutputParser(markToken: string, hasExitMark: boolean): ScriptOutputParser {
+  const readyMark = Buffer.from(`\n${markToken} ready\n`)
+  const exitMarkPrefix = Buffer.from(`\n${markToken} exit `)
   let heldBytes: Buffer = nothing
-  let hasBegun = false
+  let hasSeenReadyMark = false
   let exitCode: number | undefined
 
   const takeUntilExitMark = (bytes: Buffer): Buffer => {
     if (!hasExitMark) return bytes
-    const offset = bytes.indexOf(exitMarkPrefix)
-    if (offset >= 0) {
-      const newlineOffset = bytes.indexOf(0x0a, offset + exitMarkPrefix.length)
+    const exitMarkOffset = bytes.indexOf(exitMarkPrefix)
+    if (exitMarkOffset >= 0) {
+      const newlineOffset = bytes.indexOf(0x0a, exitMarkOffset + exitMarkPrefix.length)
       if (newlineOffset >= 0) {
-        exitCode = Number(bytes.toString('latin1', offset + exitMarkPrefix.length, newlineOffset))
-        return bytes.subarray(0, offset)
+        exitCode = Number(bytes.toString('latin1', exitMarkOffset + exitMarkPrefix.length, newlineOffset))
+        return bytes.subarray(0, exitMarkOffset)
       }
       // A malicious node that knows the token could make us buffer without end.
-      if (bytes.length - offset > exitMarkLength(token)) return bytes
-      heldBytes = bytes.subarray(offset)
-      return bytes.subarray(0, offset)
+      if (bytes.length - exitMarkOffset > exitMarkLength(markToken)) return bytes
+      heldBytes = bytes.subarray(exitMarkOffset)
+      return bytes.subarray(0, exitMarkOffset)
     }
-    const holdOffset = possibleMark(bytes, exitMarkLength(token))
+    const holdOffset = possibleMark(bytes, exitMarkLength(markToken))
     heldBytes = bytes.subarray(holdOffset)
     return bytes.subarray(0, holdOffset)
   }
 
   return {
-    take(chunk) {
+    extractOutput(chunk) {
       if (exitCode !== undefined) return nothing
       const bytes = heldBytes.length ? Buffer.concat([heldBytes, chunk]) : chunk
       heldBytes = nothing
-      if (hasBegun) return takeUntilExitMark(bytes)
-      const offset = bytes.indexOf(readyMark)
-      if (offset >= 0) {
-        hasBegun = true
-        return takeUntilExitMark(bytes.subarray(offset + readyMark.length))
+      if (hasSeenReadyMark) return takeUntilExitMark(bytes)
+      const readyMarkOffset = bytes.indexOf(readyMark)
+      if (readyMarkOffset >= 0) {
+        hasSeenReadyMark = true
+        return takeUntilExitMark(bytes.subarray(readyMarkOffset + readyMark.length))
       }
       heldBytes = bytes.subarray(Math.max(0, bytes.length - readyMark.length + 1))
       return nothing
     },
     rest() {
-      const remainder = hasBegun && exitCode === undefined ? heldBytes : nothing
+      const heldOutput = hasSeenReadyMark && exitCode === undefined ? heldBytes : nothing
       heldBytes = nothing
-      return remainder
+      return heldOutput
     },
-    get hasBegun() {
-      return hasBegun
+    get isReady() {
+      return hasSeenReadyMark
     },
     get exit() {
       return exitCode

@@ -35,30 +35,30 @@ const lagShare = 0.4
 export class Heartbeat {
   readonly #client: PingingClient
   readonly #keepalive: LoginTimeoutAndKeepalive
-  readonly #carrier: Heartbeat | undefined
+  readonly #jumpHeartbeat: Heartbeat | undefined
   readonly #pendingPings = new Set<() => void>()
   #timer: NodeJS.Timeout | undefined
   #isStopped = false
-  #heardAt = performance.now()
-  #laggedAt = Number.NEGATIVE_INFINITY
+  #lastByteMs = performance.now()
+  #lastLagMs = Number.NEGATIVE_INFINITY
 
   /** @param carrier the jump host's heartbeat, if `socket` is a tunnel */
   constructor(client: Client, socket: Duplex, keepalive: LoginTimeoutAndKeepalive, carrier: Heartbeat | undefined) {
     this.#client = client
     this.#keepalive = keepalive
-    this.#carrier = carrier
+    this.#jumpHeartbeat = carrier
     socket.on('data', () => {
-      this.#heardAt = performance.now()
+      this.#lastByteMs = performance.now()
     })
   }
 
   start(onSilence: (reason: string) => void): void {
     const { keepaliveIntervalMs, keepaliveMisses } = this.#keepalive
     const check = async () => {
-      if (performance.now() - this.#heardAt >= keepaliveIntervalMs && (await this.#staysSilent()))
+      if (performance.now() - this.#lastByteMs >= keepaliveIntervalMs && (await this.#staysSilent()))
         onSilence(`Keepalive timeout: nothing received for ${(keepaliveIntervalMs * (keepaliveMisses + 1)) / 1000} s`)
       else if (!this.#isStopped)
-        this.#timer = setTimeout(check, Math.max(1, this.#heardAt + keepaliveIntervalMs - performance.now())).unref()
+        this.#timer = setTimeout(check, Math.max(1, this.#lastByteMs + keepaliveIntervalMs - performance.now())).unref()
     }
     void check()
   }
@@ -77,7 +77,7 @@ export class Heartbeat {
     const onAnswer = () => {
       this.#pendingPings.delete(onAnswer)
       if (performance.now() - pingSentMs > this.#keepalive.keepaliveIntervalMs * lagShare)
-        this.#laggedAt = performance.now()
+        this.#lastLagMs = performance.now()
       resolve()
     }
     this.#pendingPings.add(onAnswer)
@@ -92,7 +92,7 @@ export class Heartbeat {
 
   /** True if a round trip was slow since `sinceMs`, which is a value of `performance.now()`. */
   hasLaggedSince(sinceMs: number): boolean {
-    return this.#laggedAt >= sinceMs
+    return this.#lastLagMs >= sinceMs
   }
 
   /**
@@ -101,14 +101,14 @@ export class Heartbeat {
    * first.
    */
   async #staysSilent(): Promise<boolean> {
-    const lastHeardMs = this.#heardAt
-    const isSilent = () => this.#heardAt === lastHeardMs && !this.#isStopped
-    const answered = this.roundTrip()
-    await this.#carrier?.roundTrip()
+    const lastHeardMs = this.#lastByteMs
+    const isSilent = () => this.#lastByteMs === lastHeardMs && !this.#isStopped
+    const pong = this.roundTrip()
+    await this.#jumpHeartbeat?.roundTrip()
     // Wait once per allowed miss, so that a pause of this process counts as only one miss.
     for (let missCount = 0; missCount < this.#keepalive.keepaliveMisses && isSilent(); missCount++)
-      await Promise.race([answered, new Promise(done => setTimeout(done, this.#keepalive.keepaliveIntervalMs).unref())])
-    if (isSilent()) await this.#carrier?.roundTrip()
+      await Promise.race([pong, new Promise(done => setTimeout(done, this.#keepalive.keepaliveIntervalMs).unref())])
+    if (isSilent()) await this.#jumpHeartbeat?.roundTrip()
     // Node runs timers before it reads sockets, so let pending data arrive first.
     await new Promise(resolve => setImmediate(resolve))
     return isSilent()

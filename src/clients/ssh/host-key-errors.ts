@@ -14,38 +14,38 @@ import { formatKnownHostsName, getSshKeyType, type KnownHostKey, verifyHostKey }
 import { describeStateBeforeLogin, describeTarget, type SshTarget } from './target.ts'
 
 /** Returns the error for a key that known_hosts does not confirm, or undefined if it does. */
-export function findHostKeyError(target: SshTarget, key: Buffer): NodeError | undefined {
-  const keyDescription = `${getSshKeyType(key.toString('base64'))} ${sshKeyFingerprint(key)}`
-  const verdict = verifyHostKey(target.known, key)
+export function findHostKeyError(target: SshTarget, hostKey: Buffer): NodeError | undefined {
+  const keyDescription = `${getSshKeyType(hostKey.toString('base64'))} ${sshKeyFingerprint(hostKey)}`
+  const verdict = verifyHostKey(target.known, hostKey)
   const knownHostsName = formatKnownHostsName(target.host, target.port)
-  const state = describeStateBeforeLogin(target, 'host key')
+  const stateDescription = describeStateBeforeLogin(target, 'host key')
   switch (verdict.kind) {
     case 'known':
       return undefined
     case 'unknown': {
-      const offeredKey = { ...target.knownAs, key, file: target.knownHostsFile, oldIn: [] }
+      const offeredKey = { ...target.knownAs, key: hostKey, file: target.knownHostsFile, oldIn: [] }
       const authorityEntry = target.known.find(({ marker }) => marker === 'cert-authority')
       if (authorityEntry)
         return new HostKeyUnknownError(target.name, offeredKey, {
           what: `${authorityEntry.where} trusts ${describeTarget(target)} by @cert-authority, which dcosctl does not support; it shows ${keyDescription}`,
-          next: trustKey(target, key),
+          next: trustKey(target, hostKey),
         })
       return new HostKeyUnknownError(target.name, offeredKey, {
         what: `no key of ${describeTarget(target)} is in ${target.knownHostsFile}; it shows ${keyDescription}`,
-        state,
-        next: trustKey(target, key),
+        state: stateDescription,
+        next: trustKey(target, hostKey),
       })
     }
     case 'changed':
       return hostKeyChangedError(
         target,
         `it shows ${keyDescription}, known ${verdict.knownKeys.length === 1 ? 'is' : 'are'} ${listKeys(verdict.knownKeys)}`,
-        key,
+        hostKey,
       )
     case 'revoked':
       return new HostKeyChangedError(target.name, {
-        what: `${describeTarget(target)} shows ${keyDescription}, which ${verdict.by.where} revokes`,
-        state,
+        what: `${describeTarget(target)} shows ${keyDescription}, which ${verdict.revokingEntry.where} revokes`,
+        state: stateDescription,
         next: [`first find out which machine answers at ${knownHostsName}`],
       })
   }
@@ -55,7 +55,7 @@ export function noSuchKeyTypeError(target: SshTarget): HostKeyChangedError {
   return hostKeyChangedError(target, `it has no key of a type we know: ${listKeys(target.known)}`)
 }
 
-function hostKeyChangedError(target: SshTarget, changeText: string, key?: Buffer): HostKeyChangedError {
+function hostKeyChangedError(target: SshTarget, changeText: string, offeredKey?: Buffer): HostKeyChangedError {
   const { name } = target
   const { host, port } = target.knownAs
   const oldIn = [
@@ -67,18 +67,18 @@ function hostKeyChangedError(target: SshTarget, changeText: string, key?: Buffer
     what: `the host key of ${describeTarget(target)} changed: ${changeText}`,
     state: [`It may be another machine, a reinstalled one, or an attack. ${nothingRanText}`, ...configNotes],
     next: [
-      ...(key
+      ...(offeredKey
         ? [suggest`if the node was reinstalled, compare its key and replace it:  dcosctl node trust ${name}`]
         : []),
       // `node trust` needs a node name, which a jump host never has, and no host has before `init`.
-      ...(key && name !== target.host
+      ...(offeredKey && name !== target.host
         ? []
         : suggestRemovingHostKey(name, { host, port, file }).map((suggestion, index) =>
-            key && index === 0 ? prefixSuggestion('or ', suggestion) : suggestion,
+            offeredKey && index === 0 ? prefixSuggestion('or ', suggestion) : suggestion,
           )),
     ],
   }
-  return new HostKeyChangedError(name, errorDetails, key && { host, port, key, file, oldIn })
+  return new HostKeyChangedError(name, errorDetails, offeredKey && { host, port, key: offeredKey, file, oldIn })
 }
 
 export const suggestRemovingHostKey = (

@@ -58,28 +58,28 @@ interface PooledHost {
 
 class SharedHosts implements HostPool {
   readonly #options: HostPoolOptions
-  readonly #nodes: ReadonlyMap<string, NodeSshAddress>
+  readonly #nodeByName: ReadonlyMap<string, NodeSshAddress>
   readonly #hostByKey = new Map<string, Promise<PooledHost>>()
-  readonly #jumps = new Map<string, Promise<SshConnection>>()
-  readonly #relays = new Map<string, TcpRelayPool>()
+  readonly #jumpConnectionByRoute = new Map<string, Promise<SshConnection>>()
+  readonly #relayPools = new Map<string, TcpRelayPool>()
   readonly #files = createSshFileCache()
   readonly #connections = new Set<SshConnection>()
-  #sweepTimer: NodeJS.Timeout | undefined
+  #idleCloseTimer: NodeJS.Timeout | undefined
   #isClosed = false
 
   constructor(options: HostPoolOptions) {
     this.#options = options
-    this.#nodes = new Map(options.nodes.map(nodeAddress => [nodeAddress.name, nodeAddress]))
+    this.#nodeByName = new Map(options.nodes.map(nodeAddress => [nodeAddress.name, nodeAddress]))
   }
 
   async host(nodeName: string, rootScriptCount = 0): Promise<Host> {
-    const node = this.#nodes.get(nodeName)
+    const node = this.#nodeByName.get(nodeName)
     if (!node) throw new UnsupportedSshSettingError(nodeName, { what: `there is no node ${nodeName} in the inventory` })
     const { host, line: connection } = await this.#shared(
       this.#hostByKey,
       nodeName,
       () => this.#reach(node, rootScriptCount),
-      reachedHost => reachedHost.line,
+      pooledHost => pooledHost.line,
     )
     connection.markUsed()
     return host
@@ -87,16 +87,16 @@ class SharedHosts implements HostPool {
 
   async close(): Promise<void> {
     this.#isClosed = true
-    clearInterval(this.#sweepTimer)
-    await Promise.allSettled([...this.#hostByKey.values(), ...this.#jumps.values()])
+    clearInterval(this.#idleCloseTimer)
+    await Promise.allSettled([...this.#hostByKey.values(), ...this.#jumpConnectionByRoute.values()])
     for (const connection of this.#connections) connection.close()
   }
 
   async #reach(node: NodeSshAddress, rootScriptCount: number): Promise<PooledHost> {
-    const relayPool = this.#relays.get(node.name) ?? new TcpRelayPool(async () => (await this.#login(node)).line)
-    this.#relays.set(node.name, relayPool)
+    const relayPool = this.#relayPools.get(node.name) ?? new TcpRelayPool(async () => (await this.#login(node)).line)
+    this.#relayPools.set(node.name, relayPool)
     const { line: connection, password } = await this.#login(node, rootScriptCount)
-    const sudoSettings = { isOff: this.#options.isSudoOff, password }
+    const sudoSettings = { isSudoOff: this.#options.isSudoOff, password }
     return { line: connection, host: new ConnectedHost(node.name, node.address, connection, relayPool, sudoSettings) }
   }
 
@@ -106,7 +106,7 @@ class SharedHosts implements HostPool {
     const connection = await this.#dialAlong(route)
     try {
       const identityCheck = this.#options.afterLogin(
-        new ConnectedHost(node.name, node.address, connection, undefined, { isOff: this.#options.isSudoOff }),
+        new ConnectedHost(node.name, node.address, connection, undefined, { isSudoOff: this.#options.isSudoOff }),
       )
       if (!this.#options.sudoPassword && !this.#options.isSudoOff) openSshSessionsInAdvance(connection, rootScriptCount)
       await identityCheck
@@ -126,11 +126,11 @@ class SharedHosts implements HostPool {
     const jumpRouteKey = jumpRoute
       .map(
         ({ alias, user, host, port, proxyCommand }) =>
-          `${user}@${host}:${port}${proxyCommand ? ` (${proxyCommand.location} for ${alias})` : ''}`,
+          `${user}@${host}:${port}${proxyCommand ? ` (${proxyCommand.fileAndLine} for ${alias})` : ''}`,
       )
       .join(',')
     const jumpConnection = await this.#shared(
-      this.#jumps,
+      this.#jumpConnectionByRoute,
       jumpRouteKey,
       () => this.#dialAlong(jumpRoute),
       connection => connection,
@@ -139,12 +139,12 @@ class SharedHosts implements HostPool {
   }
 
   async #dial(target: SshTarget, jumpConnection: SshConnection | undefined): Promise<SshConnection> {
-    const { name, user, host, port, proxyCommand, notes } = target
-    for (const { concern, text } of notes) if (concern === 'always') warnOnce(text)
-    const viaText = jumpConnection?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.location}`)
-    const purpose = `${user}@${host}:${port}${viaText ? ` via ${viaText}` : ''}`
+    const { name, user, host, port, proxyCommand, configNotes } = target
+    for (const { concern, text } of configNotes) if (concern === 'always') warnOnce(text)
+    const viaText = jumpConnection?.node ?? (proxyCommand && `the ProxyCommand in ${proxyCommand.fileAndLine}`)
+    const loginLabel = `${user}@${host}:${port}${viaText ? ` via ${viaText}` : ''}`
     return this.#watched(
-      await runAndLogOperation({ kind: 'login', node: name, purpose }, () =>
+      await runAndLogOperation({ kind: 'login', node: name, purpose: loginLabel }, () =>
         dialSsh(target, this.#options.pulse, jumpConnection),
       ),
     )
@@ -158,13 +158,13 @@ class SharedHosts implements HostPool {
       return connection
     }
     const closeIdleAfterMs = this.#options.closeIdleAfterMs ?? 60_000
-    const closeIdle = () => {
+    const closeIdleConnections = () => {
       for (const pooledConnection of this.#connections) {
         if (!pooledConnection.dropped && pooledConnection.idleMs >= closeIdleAfterMs) pooledConnection.close()
         if (pooledConnection.dropped) this.#connections.delete(pooledConnection)
       }
     }
-    this.#sweepTimer ??= setInterval(closeIdle, closeIdleAfterMs / 2).unref()
+    this.#idleCloseTimer ??= setInterval(closeIdleConnections, closeIdleAfterMs / 2).unref()
     return connection
   }
 

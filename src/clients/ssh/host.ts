@@ -36,7 +36,7 @@ export interface RunScriptOptions {
   readonly timeoutMs: number
   readonly signal?: AbortSignal
   /** The size limit for stdout and for stderr, 4 MiB by default. Exceeding it throws `TooMuchOutputError`. */
-  readonly maxBytes?: number
+  readonly maxOutputBytes?: number
 }
 
 export interface StreamScriptOptions {
@@ -62,7 +62,7 @@ export interface HttpRequest {
   /** The time limit for connecting, and again for the response, not counting time in which data is flowing. */
   readonly timeoutMs: number
   /** The size limit for the response body, 32 MiB by default. */
-  readonly maxBytes?: number
+  readonly maxResponseBytes?: number
 }
 
 /**

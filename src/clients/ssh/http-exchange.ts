@@ -27,7 +27,7 @@ export function sendHttpOverTunnel(
   sshConnection: Pick<SshConnection, 'troubleSince' | 'onDrop'>,
 ): Promise<ServiceResponse> {
   const { promise, resolve, reject } = Promise.withResolvers<ServiceResponse>()
-  const maxBytes = options.maxBytes ?? defaultMaxBytes
+  const maxResponseBytes = options.maxResponseBytes ?? defaultMaxBytes
   const requestLabel = describe(target, options)
   const timeoutError = () =>
     new NodeTimeoutError(target.node, { what: `${requestLabel} was not answered within ${options.timeoutMs / 1000} s` })
@@ -55,18 +55,18 @@ export function sendHttpOverTunnel(
   tunnel.on('error', onError)
   clientRequest.on('error', onError)
   clientRequest.on('response', response => {
-    const chunks: Buffer[] = []
+    const bodyChunks: Buffer[] = []
     let bodyByteCount = 0
     response.on('data', (chunk: Buffer) => {
-      chunks.push(chunk)
+      bodyChunks.push(chunk)
       bodyByteCount += chunk.length
-      deadline.moved(chunk.length)
-      if (bodyByteCount > maxBytes) reject(tooMuch(target.node, requestLabel, maxBytes))
+      deadline.countMovedBytes(chunk.length)
+      if (bodyByteCount > maxResponseBytes) reject(tooMuch(target.node, requestLabel, maxResponseBytes))
     })
     response.on('error', onError)
     response.on('end', () => {
       if (!response.complete) return onError(new OperationError('the body was cut short'))
-      resolve({ status: response.statusCode ?? 0, headers: joined(response.headers), body: Buffer.concat(chunks) })
+      resolve({ status: response.statusCode ?? 0, headers: joined(response.headers), body: Buffer.concat(bodyChunks) })
     })
   })
   clientRequest.end(options.body)

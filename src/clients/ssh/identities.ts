@@ -35,27 +35,27 @@ export function expandTilde(path: string): string {
 }
 
 /** Reads an SSH key file. Does not throw for an encrypted or missing key, since the agent may have it. */
-export async function readSshIdentity(file: string): Promise<SshIdentity> {
-  const expandedPath = expandTilde(file)
-  const certificateFile = existsSync(`${expandedPath}-cert.pub`) ? `${file}-cert.pub` : undefined
-  const baseIdentity = { file, certificateFile, publicKey: await readPublicKey(`${expandedPath}.pub`) }
+export async function readSshIdentity(keyFile: string): Promise<SshIdentity> {
+  const expandedPath = expandTilde(keyFile)
+  const certificateFile = existsSync(`${expandedPath}-cert.pub`) ? `${keyFile}-cert.pub` : undefined
+  const baseIdentity = { file: keyFile, certificateFile, publicKey: await readPublicKey(`${expandedPath}.pub`) }
   let keyBytes: Buffer
   try {
     keyBytes = await readFile(expandedPath)
   } catch (error) {
-    return { ...baseIdentity, unusable: `${file} cannot be read (${codeOf(error)})` }
+    return { ...baseIdentity, unusable: `${keyFile} cannot be read (${codeOf(error)})` }
   }
   const keyText = keyBytes.toString()
   if (isCertificateType(keyText.split(' ', 1)[0] ?? ''))
-    return { file, certificateFile: file, unusable: `${file} is not a key` }
+    return { file: keyFile, certificateFile: keyFile, unusable: `${keyFile} is not a key` }
   const key: ParsedKey | Error = ssh2.utils.parseKey(convertPkcs8(keyText) ?? keyBytes)
   if (!(key instanceof Error)) {
     const publicKey = key.getPublicSSH().toString('base64')
     if (key.isPrivateKey()) return { ...baseIdentity, key, publicKey }
-    return { ...baseIdentity, publicKey, unusable: `${file} is a public key; its private half must be in the agent` }
+    return { ...baseIdentity, publicKey, unusable: `${keyFile} is a public key; its private half must be in the agent` }
   }
   const publicKey = baseIdentity.publicKey ?? findPublicKeyInPrivateKeyFile(keyText)?.toString('base64')
-  const unusable = (reason: string): SshIdentity => ({ ...baseIdentity, publicKey, unusable: `${file} ${reason}` })
+  const unusable = (reason: string): SshIdentity => ({ ...baseIdentity, publicKey, unusable: `${keyFile} ${reason}` })
   const quoted = shellQuoteIfNeeded(expandedPath)
   if (isSecurityKeyType(getSshKeyType(publicKey ?? '')))
     return unusable('is a FIDO security key, which dcosctl does not support')
@@ -76,8 +76,8 @@ function convertPkcs8(keyText: string): string | undefined {
 }
 
 async function readPublicKey(path: string): Promise<string | undefined> {
-  const text = await ignoreMissing(readFile(path, 'utf8'), error => hasErrorCode(error, 'ENOENT', 'EACCES'))
-  return text?.split(/\s+/)[1]
+  const publicKeyLine = await ignoreMissing(readFile(path, 'utf8'), error => hasErrorCode(error, 'ENOENT', 'EACCES'))
+  return publicKeyLine?.split(/\s+/)[1]
 }
 
 function codeOf(error: unknown): string {

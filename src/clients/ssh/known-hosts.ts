@@ -19,22 +19,22 @@ export type HostKeyVerdict =
   | { readonly kind: 'known' }
   | { readonly kind: 'unknown' }
   | { readonly kind: 'changed'; readonly knownKeys: readonly KnownHostKey[] }
-  | { readonly kind: 'revoked'; readonly by: KnownHostKey }
+  | { readonly kind: 'revoked'; readonly revokingEntry: KnownHostKey }
 
 /**
  * Parses a known_hosts file. Skips broken lines like ssh: at worst, their host is unknown and refused.
  * @throws Error for a broken `@revoked` line, since skipping it could let a stolen key pass
  */
-export function parseKnownHosts(text: string, file: string): readonly KnownHostKey[] {
-  return text.split('\n').flatMap((line, index) => {
+export function parseKnownHosts(text: string, knownHostsPath: string): readonly KnownHostKey[] {
+  return text.split('\n').flatMap((line, lineIndex) => {
     const fields = line.trim().split(/\s+/)
     if (fields[0] === '' || fields[0]?.startsWith('#')) return []
-    const where = `${file}:${index + 1}`
+    const fileAndLine = `${knownHostsPath}:${lineIndex + 1}`
     const marker = fields[0] === '@revoked' ? 'revoked' : fields[0] === '@cert-authority' ? 'cert-authority' : 'none'
     const [hosts, type, key] = marker === 'none' ? fields : fields.slice(1)
-    if (hosts && type && key && getSshKeyType(key) === type) return [{ marker, hosts, type, key, where }]
+    if (hosts && type && key && getSshKeyType(key) === type) return [{ marker, hosts, type, key, where: fileAndLine }]
     if (marker === 'revoked')
-      throw new OperationError(`${where}: this @revoked line cannot be read, so it cannot be honoured`)
+      throw new OperationError(`${fileAndLine}: this @revoked line cannot be read, so it cannot be honoured`)
     return []
   })
 }
@@ -50,7 +50,7 @@ export function findKnownHostKeys(known: readonly KnownHostKey[], host: string, 
 export function verifyHostKey(knownKeys: readonly KnownHostKey[], offeredKey: Buffer): HostKeyVerdict {
   const offeredBase64 = offeredKey.toString('base64')
   const revokedEntry = knownKeys.find(knownKey => knownKey.marker === 'revoked' && knownKey.key === offeredBase64)
-  if (revokedEntry) return { kind: 'revoked', by: revokedEntry }
+  if (revokedEntry) return { kind: 'revoked', revokingEntry: revokedEntry }
   const plainEntries = knownKeys.filter(({ marker }) => marker === 'none')
   if (plainEntries.some(knownKey => knownKey.key === offeredBase64)) return { kind: 'known' }
   return plainEntries.length ? { kind: 'changed', knownKeys: plainEntries } : { kind: 'unknown' }
@@ -68,9 +68,9 @@ export function formatKnownHostsName(host: string, port: number): string {
  * Formats a known_hosts entry.
  * @throws Error if the name is a pattern, because the key would then match other hosts too
  */
-export function formatKnownHostsLine(host: string, port: number, key: Buffer): string {
+export function formatKnownHostsLine(host: string, port: number, hostKey: Buffer): string {
   if (!/^[\w.:-]+$/.test(host)) throw new OperationError(`${JSON.stringify(host)} is not the name of a host`)
-  const base64Key = key.toString('base64')
+  const base64Key = hostKey.toString('base64')
   return `${formatKnownHostsName(host, port)} ${getSshKeyType(base64Key)} ${base64Key}\n`
 }
 
@@ -84,7 +84,7 @@ export function getSshKeyType(base64Key: string): string {
 
 /** Matches a hashed name, `|1|salt|hmac`: the HMAC-SHA1 of the name with the salt as key. */
 function hashedMatch(hashedName: string, knownHostsName: string): boolean {
-  const [, magic, salt, hash] = hashedName.split('|')
-  if (magic !== '1' || !salt || !hash) return false
+  const [, hashVersion, salt, hash] = hashedName.split('|')
+  if (hashVersion !== '1' || !salt || !hash) return false
   return createHmac('sha1', Buffer.from(salt, 'base64')).update(knownHostsName).digest('base64') === hash
 }

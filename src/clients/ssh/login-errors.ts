@@ -8,37 +8,37 @@ import { buildSshTestCommand, describeStateBeforeLogin, describeTarget, type Ssh
 
 interface Explanation {
   /** Follows the server's name. */
-  readonly why: string
+  readonly reason: string
   readonly next: readonly Suggestion[]
 }
 
 /** @param hasHungUp true if the server ended the login because of too many refused keys */
 export function loginRefusedError(target: SshTarget, loginRecord: LoginRecord, hasHungUp = false): LoginRefusedError {
-  const { why, next } = explainOtherMethod(target, loginRecord) ?? explainRefusedKeys(target, loginRecord, hasHungUp)
+  const { reason, next } = explainOtherMethod(target, loginRecord) ?? explainRefusedKeys(target, loginRecord, hasHungUp)
   return new LoginRefusedError(target.name, {
-    what: `${describeTarget(target)} ${why}`,
+    what: `${describeTarget(target)} ${reason}`,
     state: describeStateBeforeLogin(target, 'login'),
     next,
   })
 }
 
-function explainOtherMethod(target: SshTarget, { isKeyAccepted, wantedMethods }: LoginRecord): Explanation | undefined {
+function explainOtherMethod(target: SshTarget, { isKeyAccepted, nextMethods }: LoginRecord): Explanation | undefined {
   const { name, user } = target
-  if (wantedMethods.includes('publickey')) {
+  if (nextMethods.includes('publickey')) {
     if (!isKeyAccepted) return undefined
     const suggestions = ['name both keys in ssh.identities, or load them into the agent']
-    return { why: `accepts your key for ${user}, but also wants a second key`, next: suggestions }
+    return { reason: `accepts your key for ${user}, but also wants a second key`, next: suggestions }
   }
   // The names come from the server, and the message goes into the debug log.
   const methodsText =
-    wantedMethods
+    nextMethods
       .filter(method => /^[\w@.-]{1,64}$/.test(method))
       .slice(0, 9)
       .join(' or ') || 'another method'
   const reasonPrefix = isKeyAccepted ? `accepts your key for ${user}, but also` : `takes no key for ${user}, but`
   const pubkeySettingText = isKeyAccepted ? '' : '`PubkeyAuthentication yes` and '
   return {
-    why: `${reasonPrefix} wants ${methodsText}, which dcosctl can't give`,
+    reason: `${reasonPrefix} wants ${methodsText}, which dcosctl can't give`,
     next: [
       `have a key alone allowed for one user on ${name}: ${pubkeySettingText}\`AuthenticationMethods publickey\` under \`Match User\` in its sshd_config`,
       ...suggestSharedSsh(target),
@@ -48,10 +48,10 @@ function explainOtherMethod(target: SshTarget, { isKeyAccepted, wantedMethods }:
 
 function explainRefusedKeys(target: SshTarget, loginRecord: LoginRecord, hasHungUp: boolean): Explanation {
   const { name, user } = target
-  const certificate = findCertificate(target, loginRecord)
+  const certLocation = findCertificate(target, loginRecord)
   const reasonsText = [
-    ...loginRecord.attempts,
-    ...(certificate ? [`dcosctl does not support SSH certificates, such as the one in ${certificate}`] : []),
+    ...loginRecord.attemptDescriptions,
+    ...(certLocation ? [`dcosctl does not support SSH certificates, such as the one in ${certLocation}`] : []),
   ].join('; ')
   const findKeyHint = suggest`find a user and key that work, then set ssh.user and ssh.identities:  ${buildSshTestCommand(target)}`
   // Adding the bare key to authorized_keys would bypass the site's certificate authority.
@@ -61,13 +61,13 @@ function explainRefusedKeys(target: SshTarget, loginRecord: LoginRecord, hasHung
   ]
   if (hasHungUp)
     return {
-      why: `hung up after ${loginRecord.refusedKeys + 1} keys for ${user} (its MaxAuthTries): ${reasonsText}`,
-      next: [prefixSuggestion('offer the right key first: ', findKeyHint), ...(certificate ? plainKeyHints : [])],
+      reason: `hung up after ${loginRecord.refusedKeyCount + 1} keys for ${user} (its MaxAuthTries): ${reasonsText}`,
+      next: [prefixSuggestion('offer the right key first: ', findKeyHint), ...(certLocation ? plainKeyHints : [])],
     }
-  const keyHints = certificate ? plainKeyHints : suggestAuthorizedKey(target)
+  const keySuggestions = certLocation ? plainKeyHints : suggestAuthorizedKey(target)
   return {
-    why: `accepts none of your keys for ${user}: ${reasonsText || 'there was no key to offer'}`,
-    next: [...keyHints, keyHints.length > 0 ? prefixSuggestion('or ', findKeyHint) : findKeyHint],
+    reason: `accepts none of your keys for ${user}: ${reasonsText || 'there was no key to offer'}`,
+    next: [...keySuggestions, keySuggestions.length > 0 ? prefixSuggestion('or ', findKeyHint) : findKeyHint],
   }
 }
 

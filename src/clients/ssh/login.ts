@@ -8,28 +8,28 @@ import type { SshTarget } from './target.ts'
 /** What has happened in a login so far. */
 export interface LoginRecord {
   /** A phrase for each key file, and for the agent. */
-  readonly attempts: string[]
-  refusedKeys: number
+  readonly attemptDescriptions: string[]
+  refusedKeyCount: number
   /** True if the server has accepted a key, but wants more (RFC 4252, 5.1: partial success). */
   isKeyAccepted: boolean
   /** The methods with which the server would go on. */
-  wantedMethods: readonly string[]
+  nextMethods: readonly string[]
   hasAgentCertificate: boolean
 }
 
 /** The ssh2 internals that get the server's answers. `authHandler` is not told those about the agent's keys. */
 interface AnsweredClient extends Client {
   readonly _protocol?: {
-    readonly _handlers: { USERAUTH_FAILURE(protocol: unknown, methods: string[], isPartialSuccess: boolean): void }
+    readonly _handlers: { USERAUTH_FAILURE(protocol: unknown, authMethods: string[], isPartialSuccess: boolean): void }
   }
 }
 
 export class SshLogin {
   readonly record: LoginRecord = {
-    attempts: [],
-    refusedKeys: 0,
+    attemptDescriptions: [],
+    refusedKeyCount: 0,
     isKeyAccepted: false,
-    wantedMethods: ['publickey'],
+    nextMethods: ['publickey'],
     hasAgentCertificate: false,
   }
   readonly #target: SshTarget
@@ -40,15 +40,15 @@ export class SshLogin {
   }
 
   /** Call this after `client.connect`. `giveUp` is called once the server takes no more keys. */
-  watchAnswers({ _protocol: protocol }: AnsweredClient, giveUp: () => void): void {
+  watchAnswers({ _protocol: protocol }: AnsweredClient, onKeysRefused: () => void): void {
     if (!protocol) return
     const { USERAUTH_FAILURE: tryNextKey } = protocol._handlers
-    protocol._handlers.USERAUTH_FAILURE = (sender, wantedMethods, isPartialSuccess) => {
-      this.record.wantedMethods = wantedMethods.filter(Boolean)
+    protocol._handlers.USERAUTH_FAILURE = (sender, allowedAuthMethods, isPartialSuccess) => {
+      this.record.nextMethods = allowedAuthMethods.filter(Boolean)
       if (isPartialSuccess) this.record.isKeyAccepted = true
-      else this.record.refusedKeys += 1
-      if (wantedMethods.includes('publickey')) tryNextKey(sender, wantedMethods, isPartialSuccess)
-      else giveUp()
+      else this.record.refusedKeyCount += 1
+      if (allowedAuthMethods.includes('publickey')) tryNextKey(sender, allowedAuthMethods, isPartialSuccess)
+      else onKeysRefused()
     }
   }
 
@@ -56,10 +56,10 @@ export class SshLogin {
   *methods(): Generator<AnyAuthMethod> {
     const { user: username, identities, agent } = this.#target
     for (const { file, key, publicKey, unusable } of identities) {
-      if (unusable) this.record.attempts.push(unusable)
+      if (unusable) this.record.attemptDescriptions.push(unusable)
       if (!key || this.#offeredKeys.has(publicKey)) continue
       this.#offeredKeys.add(publicKey)
-      this.record.attempts.push(`${file} was not accepted`)
+      this.record.attemptDescriptions.push(`${file} was not accepted`)
       yield { type: 'publickey', username, key }
     }
     if (agent !== undefined)
@@ -74,8 +74,8 @@ export class SshLogin {
     const keyTypes = allowedKeys.map(getSshKeyType)
     this.record.hasAgentCertificate = keyTypes.some(isCertificateType)
     if (keyTypes.some(isSecurityKeyType))
-      this.record.attempts.push('the agent holds a FIDO security key, which dcosctl does not support')
-    this.record.attempts.push(
+      this.record.attemptDescriptions.push('the agent holds a FIDO security key, which dcosctl does not support')
+    this.record.attemptDescriptions.push(
       identitiesOnly && allowedKeys.length === 0
         ? 'the agent held none of the configured keys'
         : 'no key of the agent was accepted',

@@ -56,9 +56,9 @@ export interface NodeStepRequest extends StepName {
 
 export interface FollowStepOptions {
   /** Called once for each line of output. */
-  log(line: string): void
+  onLine(line: string): void
   /** Called with the reason each time the node can't be reached. */
-  unreachable?(reason: string): void
+  onUnreachable?(reason: string): void
   /**
    * Called each time the node has no new output. If it throws, `followNodeStep` ends with that error.
    * @param silentSeconds the time since the last output
@@ -84,19 +84,19 @@ export async function getNodeStepState(host: Host, stepName: StepName): Promise<
 export async function getStepStateAndOtherRunningStep(
   host: Host,
   stepName: StepName,
-): Promise<{ readonly step: NodeStepState; readonly other?: RunningStep | undefined }> {
+): Promise<{ readonly step: NodeStepState; readonly otherRunningStep?: RunningStep | undefined }> {
   const { base, folder, unit } = getStepFoldersAndUnit(stepName)
-  const { step, rest } = await runStepScript(host, stepStateScript, { base, folder, unit }, 'looking at a step')
-  if (step.state === 'running' || rest === 'other=none\n') return { step }
-  return { step, other: await findOtherRunningStep(host, stepName) }
+  const { step, restText } = await runStepScript(host, stepStateScript, { base, folder, unit }, 'looking at a step')
+  if (step.state === 'running' || restText === 'other=none\n') return { step }
+  return { step, otherRunningStep: await findOtherRunningStep(host, stepName) }
 }
 
 /**
  * Checks, without changing anything, that steps can be started and followed on the node.
  * @throws ScriptFailedError or NodeProtocolError, saying what would fail
  */
-export async function assertNodeCanRunSteps(host: Host, location: Pick<StepName, 'base'> = {}): Promise<void> {
-  const { base, folder, unit } = getStepFoldersAndUnit({ ...location, run: 'probe', part: 'probe' })
+export async function assertNodeCanRunSteps(host: Host, baseFolderOption: Pick<StepName, 'base'> = {}): Promise<void> {
+  const { base, folder, unit } = getStepFoldersAndUnit({ ...baseFolderOption, run: 'probe', part: 'probe' })
   await runStepScript(host, checkNodeCanRunStepsScript, { base, folder, unit }, 'looking at a step')
 }
 
@@ -145,7 +145,7 @@ export async function startNodeStep(
   if (!Number.isSafeInteger(order.token) || order.token < 0) throw new RangeError(`${order.token} is no fencing token`)
   const scriptBytes = Buffer.from(`${order.script}\n`)
   const { token, run } = order
-  const variables = {
+  const scriptVariables = {
     base,
     runFolder,
     folder,
@@ -155,15 +155,15 @@ export async function startNodeStep(
     bytes: scriptBytes.length,
     unitScript: stepSystemdWrapperScript,
   }
-  const { fenced, busy, start, step } = await runStepScript(
+  const { higherTokenAndRun, otherRunningStep, start, step } = await runStepScript(
     host,
     startStepScript,
-    variables,
+    scriptVariables,
     `starting ${order.part}`,
     scriptBytes,
   )
-  if (fenced !== undefined) {
-    const [laterToken, laterRun] = fenced.split(' ')
+  if (higherTokenAndRun !== undefined) {
+    const [laterToken, laterRun] = higherTokenAndRun.split(' ')
     throw new StaleFencingTokenError(host.name, {
       what: `${host.name} obeys run ${laterRun}, whose token ${laterToken} is higher than our ${token}`,
       state: `${order.part} was not started.`,
@@ -173,7 +173,7 @@ export async function startNodeStep(
       ],
     })
   }
-  if (busy) throw new AnotherStepRunningError(host.name, busy, order.part)
+  if (otherRunningStep) throw new AnotherStepRunningError(host.name, otherRunningStep, order.part)
   if (start === undefined)
     throw new NodeProtocolError(host.name, { what: `${host.name} did not say whether it started ${order.part}` })
   return { start, step }
@@ -191,40 +191,40 @@ export async function followNodeStep(
 ): Promise<EndedStep> {
   const { folder, unit } = getStepFoldersAndUnit(stepName)
   const { signal, giveUpAfterMs, retryDelayMs = 1_000 } = options
-  const lineSplitter = createLineSplitter(options.log)
-  let offset = 0
-  let lastContactAt = performance.now()
-  let lastOutputAt = lastContactAt
+  const lineSplitter = createLineSplitter(options.onLine)
+  let outputOffset = 0
+  let lastContactMs = performance.now()
+  let lastOutputMs = lastContactMs
   let backoffMs = retryDelayMs
   for (;;) {
     try {
       const host = await getHost()
-      const variables = { folder, unit, offset, polls: maxPolls }
-      const { step, rest } = await runStepScript(
+      const scriptVariables = { folder, unit, offset: outputOffset, polls: maxPolls }
+      const { step, restText } = await runStepScript(
         host,
         followStepScript,
-        variables,
+        scriptVariables,
         `following ${stepName.part}`,
         undefined,
         signal,
       )
-      lastContactAt = performance.now()
+      lastContactMs = performance.now()
       backoffMs = retryDelayMs
-      const outputChunk = Buffer.from(rest, 'base64')
-      offset += outputChunk.length
+      const outputChunk = Buffer.from(restText, 'base64')
+      outputOffset += outputChunk.length
       lineSplitter.take(outputChunk)
-      if (outputChunk.length > 0) lastOutputAt = lastContactAt
+      if (outputChunk.length > 0) lastOutputMs = lastContactMs
       else if (step.state === 'running') {
-        const followedSeconds = (lastContactAt - lastOutputAt) / 1000
+        const followedSeconds = (lastContactMs - lastOutputMs) / 1000
         options.silent?.(Math.max(followedSeconds, step.silentSeconds ?? 0), followedSeconds)
       }
       if (step.state === 'running') continue
-      if ('outputBytes' in step && offset < step.outputBytes && outputChunk.length) continue
+      if ('outputBytes' in step && outputOffset < step.outputBytes && outputChunk.length) continue
       return { ...step, tail: lineSplitter.end() }
     } catch (error) {
       signal?.throwIfAborted()
-      if (!isTransient(error) || performance.now() - lastContactAt > giveUpAfterMs) throw error
-      options.unreachable?.(errorMessage(error))
+      if (!isTransient(error) || performance.now() - lastContactMs > giveUpAfterMs) throw error
+      options.onUnreachable?.(errorMessage(error))
       await wait(backoffMs, undefined, signal ? { signal } : {})
       backoffMs = Math.min(backoffMs * 2, retryDelayMs * 16)
     }
@@ -270,12 +270,12 @@ async function runAndParse<T>(
 
 function createLineSplitter(logLine: (line: string) => void): { take(chunk: Buffer): void; end(): readonly string[] } {
   const decoder = new StringDecoder('utf8')
-  const lastLines: string[] = []
+  const recentLines: string[] = []
   let partialLine = ''
   const emitLine = (line: string) => {
     logLine(line)
-    lastLines.push(line)
-    if (lastLines.length > tailLines) lastLines.shift()
+    recentLines.push(line)
+    if (recentLines.length > tailLines) recentLines.shift()
   }
   return {
     take(chunk) {
@@ -289,7 +289,7 @@ function createLineSplitter(logLine: (line: string) => void): { take(chunk: Buff
     end() {
       const lastLine = partialLine + decoder.end()
       if (lastLine) emitLine(lastLine)
-      return lastLines
+      return recentLines
     },
   }
 }

@@ -35,7 +35,7 @@ export class ProxyProcess extends Duplex {
   }
 
   /** Such as `exit 1`. Undefined while the command runs. */
-  get ending(): string | undefined {
+  get exitDescription(): string | undefined {
     const { exitCode, signalCode } = this.#child
     return signalCode ?? (exitCode === null || exitCode < 0 ? undefined : `exit ${exitCode}`)
   }
@@ -59,7 +59,7 @@ export class ProxyProcess extends Duplex {
     this.#child.unref()
     try {
       // ssh sends the same signal. After the exit, the id may be somebody else's.
-      if (pid !== undefined && this.ending === undefined) process.kill(-pid, 'SIGHUP')
+      if (pid !== undefined && this.exitDescription === undefined) process.kill(-pid, 'SIGHUP')
     } catch {
       // It runs as another user, and ends when it finds its pipes closed.
     }

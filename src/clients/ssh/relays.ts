@@ -31,12 +31,12 @@ const relayScript = [
  * long-lived relay would block every script.
  */
 export class TcpRelayPool {
-  readonly #dial: () => Promise<SshConnection>
-  #lines: readonly SshConnection[] = []
-  #lastTask: Promise<unknown> = Promise.resolve()
+  readonly #dialConnection: () => Promise<SshConnection>
+  #connections: readonly SshConnection[] = []
+  #queueTail: Promise<unknown> = Promise.resolve()
 
   constructor(dialConnection: () => Promise<SshConnection>) {
-    this.#dial = dialConnection
+    this.#dialConnection = dialConnection
   }
 
   /**
@@ -73,19 +73,19 @@ export class TcpRelayPool {
 
   /** Runs work one call at a time, so that concurrent callers share a new SSH connection. */
   #inTurn<T>(runTask: () => Promise<T>): Promise<T> {
-    const pendingResult = this.#lastTask.then(runTask)
-    this.#lastTask = pendingResult.catch(() => {})
+    const pendingResult = this.#queueTail.then(runTask)
+    this.#queueTail = pendingResult.catch(() => {})
     return pendingResult
   }
 
   async #session(relayCommand: string, waitLimits: SshWaitOptions) {
-    this.#lines = this.#lines.filter(({ dropped }) => !dropped)
-    for (const connection of this.#lines) {
+    this.#connections = this.#connections.filter(({ dropped }) => !dropped)
+    for (const connection of this.#connections) {
       const session = await connection.execIfFree(relayCommand, waitLimits)
       if (session) return held(connection, session)
     }
-    const newConnection = await this.#dial()
-    this.#lines = [...this.#lines, newConnection]
+    const newConnection = await this.#dialConnection()
+    this.#connections = [...this.#connections, newConnection]
     return held(newConnection, await newConnection.exec(relayCommand, waitLimits))
   }
 }
@@ -102,7 +102,7 @@ function waitUntilConnected(
   toError: (stderr: string) => Error,
 ): Promise<Duplex> {
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>()
-  const parser = createScriptOutputParser(markToken, false)
+  const outputParser = createScriptOutputParser(markToken, false)
   let stderrTail = ''
   const onStderr = (chunk: Buffer) => {
     stderrTail = (stderrTail + chunk.toString()).slice(-4096)
@@ -110,11 +110,11 @@ function waitUntilConnected(
   const onClose = () => reject(toError(stderrTail))
   const onReadable = () => {
     for (let chunk: Buffer | null = channel.read(); chunk !== null; chunk = channel.read()) {
-      const payload = parser.take(chunk)
-      if (!parser.hasBegun) continue
+      const relayedBytes = outputParser.extractOutput(chunk)
+      if (!outputParser.isReady) continue
       channel.off('readable', onReadable).off('close', onClose)
       channel.stderr.off('data', onStderr).resume()
-      if (payload.length > 0) channel.unshift(payload)
+      if (relayedBytes.length > 0) channel.unshift(relayedBytes)
       return resolve(channel)
     }
   }
@@ -125,10 +125,10 @@ function waitUntilConnected(
 }
 
 function refusal(node: string, address: string, port: number, stderr: string): Error {
-  const [, reason] = /\/dev\/tcp\/\S+: (.+)/.exec(stderr) ?? []
-  if (reason === 'Connection refused') return nothingListensError(node, address, port)
-  if (reason !== undefined && !reason.startsWith('No such file'))
-    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${reason}` })
+  const [, errorText] = /\/dev\/tcp\/\S+: (.+)/.exec(stderr) ?? []
+  if (errorText === 'Connection refused') return nothingListensError(node, address, port)
+  if (errorText !== undefined && !errorText.startsWith('No such file'))
+    return new NodeUnreachableError(node, { what: `${node} opened no connection to ${address}:${port}: ${errorText}` })
   return new ForwardingRefusedError(node, {
     what: `sshd on ${node} does not forward to ${address}:${port}, and bash can't connect there: ${formatOutputTail(stderr)}`,
     next: [`on ${node}, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config, or install bash`],

@@ -12,16 +12,16 @@ import { findKnownHostKeys, formatKnownHostsLine, formatKnownHostsName, parseKno
  * @throws OperationError
  */
 export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyToTrust): Promise<void> {
-  const name = formatKnownHostsName(host, port)
+  const hostName = formatKnownHostsName(host, port)
   const newLine = formatKnownHostsLine(host, port, key)
-  const removeHost = (line: string, path: string): readonly string[] => {
+  const removeHostFromLine = (line: string, path: string): readonly string[] => {
     const [oldEntry] = findKnownHostKeys(parseKnownHosts(line, path), host, port)
     if (oldEntry?.marker !== 'none') return [line]
     const hostPatterns = oldEntry.hosts.split(',')
-    const otherNames = hostPatterns.filter(pattern => pattern.toLowerCase() !== name && !pattern.startsWith('|'))
+    const otherNames = hostPatterns.filter(pattern => pattern.toLowerCase() !== hostName && !pattern.startsWith('|'))
     if (otherNames.length === 0) return []
     // A wildcard pattern must stay for other hosts, so exclude this host with `!`.
-    const keptNames = otherNames.some(pattern => /[*?]/.test(pattern)) ? [...otherNames, `!${name}`] : otherNames
+    const keptNames = otherNames.some(pattern => /[*?]/.test(pattern)) ? [...otherNames, `!${hostName}`] : otherNames
     return [line.replace(oldEntry.hosts, () => keptNames.join(','))]
   }
   try {
@@ -30,7 +30,7 @@ export async function replaceHostKey({ host, port, key, file, oldIn }: HostKeyTo
       const lines = (await readFile(oldFilePath, 'utf8')).split('\n')
       await writeFileAtomically(
         oldFilePath,
-        lines.flatMap(line => removeHost(line, oldFilePath)).join('\n'),
+        lines.flatMap(line => removeHostFromLine(line, oldFilePath)).join('\n'),
         (await stat(oldFilePath)).mode & 0o777,
       )
     }

@@ -18,17 +18,17 @@ const disarmScript = readScript(import.meta, 'scripts/disarm-timer.sh')
  */
 export async function armRestartTimer(
   host: Host,
-  timerRequest: StepName & { readonly script: string; readonly seconds: number },
+  timerRequest: StepName & { readonly script: string; readonly delaySeconds: number },
 ): Promise<void> {
-  if (!Number.isSafeInteger(timerRequest.seconds) || timerRequest.seconds < 1)
-    throw new RangeError(`${timerRequest.seconds} is no number of seconds`)
+  if (!Number.isSafeInteger(timerRequest.delaySeconds) || timerRequest.delaySeconds < 1)
+    throw new RangeError(`${timerRequest.delaySeconds} is no number of seconds`)
   const { base, folder, unit } = timerPlaces(timerRequest)
   const scriptBytes = Buffer.from(`${timerRequest.script}\n`)
-  const variables = { base, folder, unit, seconds: timerRequest.seconds, bytes: scriptBytes.length }
+  const scriptVariables = { base, folder, unit, seconds: timerRequest.delaySeconds, bytes: scriptBytes.length }
   const purpose = `setting the restart timer of ${timerRequest.part}`
   await runScriptOrThrow(host, purpose, armScript, {
     runAs: 'root',
-    variables,
+    variables: scriptVariables,
     stdin: scriptBytes,
     timeoutMs: requestTimeoutMs,
   })

@@ -22,7 +22,7 @@ export interface NodeSshAddress {
    * The jump hosts in ssh's notation: nearest first, separated by commas. They override ProxyJump and ProxyCommand;
    * `none` overrides only ProxyJump.
    */
-  readonly jump?: string | undefined
+  readonly jumpHosts?: string | undefined
 }
 
 export interface SshSettings {
@@ -63,20 +63,20 @@ export async function resolveSshRoute(node: NodeSshAddress, ssh: SshSettings, fi
 async function findHops(node: NodeSshAddress, ssh: SshSettings, fileCache: SshFileCache): Promise<SshHostSettings[]> {
   const hops: SshHostSettings[] = []
   let destination: SshDestination = { host: node.host, user: node.user ?? ssh.user, port: node.port }
-  let givenJumps = splitJumpHosts(node.jump ?? ssh.jump)
+  let explicitJumpHosts = splitJumpHosts(node.jumpHosts ?? ssh.jump)
   let jumpLine: SshHostSettings['proxyJump']
   for (;;) {
-    const hasJumpHosts = Boolean(givenJumps?.length)
+    const hasJumpHosts = Boolean(explicitJumpHosts?.length)
     const hop = await resolveSshHostSettings(expandTilde(ssh.config), { ...destination, hasJumpHosts }, fileCache)
-    if (givenJumps === undefined) jumpLine = hop.proxyJump
-    const jumps = givenJumps ?? jumpLine?.hosts ?? []
-    const lastJump = jumps.at(-1)
+    if (explicitJumpHosts === undefined) jumpLine = hop.proxyJump
+    const jumpHosts = explicitJumpHosts ?? jumpLine?.jumpHosts ?? []
+    const lastJump = jumpHosts.at(-1)
     if (lastJump === undefined) return [hop, ...hops]
-    const loop = `${hop.alias} is reached through itself`
-    if (jumpLine && givenJumps === undefined && hops.length >= maxJumpHosts)
-      throw new SshConfigLineError(jumpLine, loop, `add !${hop.alias} to the Host line above that ProxyJump`)
+    const loop = `${hop.hostAlias} is reached through itself`
+    if (jumpLine && explicitJumpHosts === undefined && hops.length >= maxJumpHosts)
+      throw new SshConfigLineError(jumpLine, loop, `add !${hop.hostAlias} to the Host line above that ProxyJump`)
     destination = parseJumpHost(lastJump)
-    givenJumps = jumps.length > 1 ? jumps.slice(0, -1) : undefined
+    explicitJumpHosts = jumpHosts.length > 1 ? jumpHosts.slice(0, -1) : undefined
     const { host, port = 22, user = hop.user } = destination
     const isOwnJumpHost = host === hop.host && port === hop.port && user === hop.user
     const note = jumpLine && ({ concern: 'always', text: `${jumpLine.location}: ${loop}, which ssh refuses.` } as const)
@@ -91,7 +91,7 @@ async function createTarget(
   ssh: SshSettings,
   files: SshFileCache,
 ): Promise<SshTarget> {
-  const { alias, host, port, user, hostKeyAlias, identityFiles } = hostSettings
+  const { hostAlias, host, port, user, hostKeyAlias, identityFiles } = hostSettings
   const identityPaths = [...new Set([...ssh.identities, ...(identityFiles ?? [])])]
   // As with `ssh -i KEY -J HOST`, the nodes' key does not replace the default keys for a jump host.
   const defaultKeyFiles = identityFiles || (node !== undefined && ssh.identities.length > 0) ? [] : defaultIdentityFiles
@@ -103,8 +103,8 @@ async function createTarget(
   ]
   const knownAs = hostKeyAlias === undefined ? { host, port } : { host: hostKeyAlias, port: 22 }
   return {
-    name: node ?? alias,
-    alias,
+    name: node ?? hostAlias,
+    alias: hostAlias,
     isJumpHost: node === undefined,
     host,
     port,
@@ -112,8 +112,8 @@ async function createTarget(
     addressFamily: hostSettings.addressFamily,
     proxyCommand: hostSettings.proxyCommand,
     identities: [
-      ...(await Promise.all(identityPaths.map(files.identity))),
-      ...(await Promise.all(defaultKeyFiles.map(files.identity))).filter(exists),
+      ...(await Promise.all(identityPaths.map(files.readIdentity))),
+      ...(await Promise.all(defaultKeyFiles.map(files.readIdentity))).filter(exists),
     ],
     identitiesOnly: hostSettings.identitiesOnly,
     certificateFile: hostSettings.certificateFile,
@@ -122,7 +122,7 @@ async function createTarget(
     known: findKnownHostKeys((await Promise.all(knownHosts.map(files.knownKeys))).flat(), knownAs.host, knownAs.port),
     knownHostsFile: knownHosts[0] ?? '~/.ssh/known_hosts',
     configFile: ssh.config,
-    notes: hostSettings.notes,
+    configNotes: hostSettings.notes,
   }
 }
 
@@ -155,5 +155,5 @@ const noRouteError = (node: string, error: unknown): UnsupportedSshSettingError 
 
 function splitJumpHosts(jumpHostsText: string | undefined): readonly string[] | undefined {
   if (jumpHostsText === undefined) return undefined
-  return jumpHostsText === 'none' ? [] : jumpHostsText.split(',').map(host => host.trim())
+  return jumpHostsText === 'none' ? [] : jumpHostsText.split(',').map(jumpHost => jumpHost.trim())
 }

@@ -26,9 +26,9 @@ export interface ScriptRequest {
    * which the other side waits.
    */
   readonly stdin: Uint8Array | Readable | undefined
-  readonly sudo: SudoSettings
+  readonly sudoSettings: SudoSettings
   /** Whether an exit other than 0 destroys stdout with ScriptFailedError. */
-  readonly strict: boolean
+  readonly failsOnNonZeroExit: boolean
   /** The longest wait for the next byte while the reader wants more. */
   readonly idleTimeoutMs: number | undefined
 }
@@ -51,7 +51,7 @@ export async function startRemoteScript(
   request: ScriptRequest,
   limits: SshWaitOptions,
 ): Promise<RunningScript> {
-  const sudoMode = chooseSudoMode(connection, request.as, request.sudo)
+  const sudoMode = chooseSudoMode(connection, request.as, request.sudoSettings)
   const { channel, release, token } = await acquireSshSession(connection, sudoMode, limits)
   const { stdin = new Uint8Array() } = request
   const stdoutParser = createScriptOutputParser(token, !(stdin instanceof Readable))
@@ -60,15 +60,15 @@ export async function startRemoteScript(
   let stderr: Buffer = Buffer.alloc(0)
   let isFinished = false
   let idleDeadline: ExtendableDeadline | undefined
-  let notifySent = (_bytes: number): void => {}
+  let notifyStdinSent = (_bytes: number): void => {}
   const readiness = Promise.withResolvers<void>()
-  const completion = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
+  const scriptCompletion = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
   readiness.promise.catch(() => {}) // Awaited below. A failure after the deadline has already been reported.
-  completion.promise.catch(() => {}) // stdout reports the same error, and callers may read only that.
+  scriptCompletion.promise.catch(() => {}) // stdout reports the same error, and callers may read only that.
 
   const stdout = new Readable({
     read() {
-      watchIdle()
+      restartIdleDeadline()
       channel.resume()
     },
     destroy(error, onDestroyed) {
@@ -79,11 +79,11 @@ export async function startRemoteScript(
 
   stdout.on('error', () => {}) // Later readers still get the error.
 
-  const watchIdle = () => {
+  const restartIdleDeadline = () => {
     if (request.idleTimeoutMs === undefined || isFinished) return
     const onIdleTimeout = (error?: NodeError) =>
       finish(error ?? connection.timeoutError('the next output', request.idleTimeoutMs ?? 0))
-    if (idleDeadline) idleDeadline.moved(minBytesToExtendDeadline)
+    if (idleDeadline) idleDeadline.countMovedBytes(minBytesToExtendDeadline)
     else idleDeadline = startExtendableDeadline(connection, request.idleTimeoutMs, onIdleTimeout)
   }
   const clearIdleDeadline = () => {
@@ -98,38 +98,38 @@ export async function startRemoteScript(
     removeDropListener()
     channel.close()
     release()
-    const exit = stdin instanceof Readable ? 0 : stdoutParser.exit
-    if (failure || exit === undefined) {
+    const exitCode = stdin instanceof Readable ? 0 : stdoutParser.exit
+    if (failure || exitCode === undefined) {
       const error =
         failure ??
         new NodeProtocolError(connection.node, { what: `a script on ${connection.node} ended without an exit` })
       readiness.reject(error)
-      completion.reject(error)
+      scriptCompletion.reject(error)
       stdout.destroy(error)
       return
     }
-    completion.resolve({ exit, stderr: stderr.toString() })
-    if (request.strict && exit !== 0)
-      stdout.destroy(new ScriptFailedError(connection.node, exit, stderr.toString(), request.purpose))
+    scriptCompletion.resolve({ exit: exitCode, stderr: stderr.toString() })
+    if (request.failsOnNonZeroExit && exitCode !== 0)
+      stdout.destroy(new ScriptFailedError(connection.node, exitCode, stderr.toString(), request.purpose))
     else stdout.push(null)
   }
   const removeDropListener = connection.onDrop(finish)
 
   channel.on('data', (stdoutChunk: Buffer) => {
-    const hadBegun = stdoutParser.hasBegun
-    const stdoutBytes = stdoutParser.take(stdoutChunk)
-    if (!hadBegun && stdoutParser.hasBegun) {
+    const wasReady = stdoutParser.isReady
+    const stdoutBytes = stdoutParser.extractOutput(stdoutChunk)
+    if (!wasReady && stdoutParser.isReady) {
       const script = typeof request.as === 'string' ? request.script : wrapScriptAsUser(request.as, request.script)
       if (stdin instanceof Readable) {
         channel.write(buildScriptPayload(token, `trap 'kill -9 $$' EXIT\n(\n${script}\n)`, request.args))
         stdin.pipe(channel)
       } else {
         channel.write(buildScriptPayload(token, script, request.args))
-        void sendThrottledStdin(connection, channel, stdin, byteCount => notifySent(byteCount))
+        void sendThrottledStdin(connection, channel, stdin, byteCount => notifyStdinSent(byteCount))
       }
       readiness.resolve()
     }
-    watchIdle()
+    restartIdleDeadline()
     if (stdoutBytes.length && !isFinished && !stdout.push(stdoutBytes)) {
       channel.pause()
       clearIdleDeadline()
@@ -137,10 +137,10 @@ export async function startRemoteScript(
     if (stdoutParser.exit !== undefined && !isFinished) setTimeout(() => finish(), closeDelayMs).unref()
   })
   channel.stderr.on('data', (stderrChunk: Buffer) => {
-    if (!stderrParser.hasBegun) loginStderr = Buffer.concat([loginStderr, stderrChunk]).subarray(-maxStderrBytes)
-    stderr = Buffer.concat([stderr, stderrParser.take(stderrChunk)]).subarray(-maxStderrBytes)
+    if (!stderrParser.isReady) loginStderr = Buffer.concat([loginStderr, stderrChunk]).subarray(-maxStderrBytes)
+    stderr = Buffer.concat([stderr, stderrParser.extractOutput(stderrChunk)]).subarray(-maxStderrBytes)
     // Close stdin, or sudo would wait for another password.
-    if (!stderrParser.hasBegun && hasSudoPromptedTwice(loginStderr.toString())) channel.end()
+    if (!stderrParser.isReady && hasSudoPromptedTwice(loginStderr.toString())) channel.end()
   })
   let killSignal: string | undefined
   channel.on('exit', (_code: number | null, signal?: string) => {
@@ -151,8 +151,8 @@ export async function startRemoteScript(
   )
   channel.on('close', () => {
     if (connection.dropped) return finish(connection.dropped)
-    if (stdoutParser.exit !== undefined || (stdoutParser.hasBegun && stdin instanceof Readable)) return finish()
-    if (stdoutParser.hasBegun) {
+    if (stdoutParser.exit !== undefined || (stdoutParser.isReady && stdin instanceof Readable)) return finish()
+    if (stdoutParser.isReady) {
       const reason = killSignal ? `it was killed by ${killSignal}` : 'its shell was killed, or the output was cut off'
       return finish(
         new NodeProtocolError(connection.node, {
@@ -166,12 +166,12 @@ export async function startRemoteScript(
     )
   })
 
-  if (sudoMode === 'with-password') channel.write(`${request.sudo.password?.reveal()}\n`)
+  if (sudoMode === 'with-password') channel.write(`${request.sudoSettings.password?.reveal()}\n`)
   channel.resume()
-  const onSent = (sentListener: typeof notifySent) => {
-    notifySent = sentListener
+  const onSent = (sentListener: typeof notifyStdinSent) => {
+    notifyStdinSent = sentListener
   }
-  const runningScript = { stdout, ended: completion.promise, cut: finish, onSent }
+  const runningScript = { stdout, ended: scriptCompletion.promise, cut: finish, onSent }
   try {
     await connection.wait<void>('the login shell', limits, (resolve, reject) => readiness.promise.then(resolve, reject))
   } catch (error) {
@@ -207,22 +207,22 @@ const sliceBytesOf = new WeakMap<SshConnection, number>()
 async function sendThrottledStdin(
   connection: SshConnection,
   channel: Writable,
-  input: Uint8Array,
+  stdinBytes: Uint8Array,
   onSent: (byteCount: number) => void,
 ): Promise<void> {
-  let unsentBytes = input
+  let unsentBytes = stdinBytes
   while (unsentBytes.length > minBytesToExtendDeadline && channel.writable) {
-    const sliceSize = sliceBytesOf.get(connection) ?? firstSliceBytes
-    const slice = unsentBytes.subarray(0, sliceSize)
+    const sliceBytes = sliceBytesOf.get(connection) ?? firstSliceBytes
+    const sliceData = unsentBytes.subarray(0, sliceBytes)
     const sliceStartMs = performance.now()
-    await new Promise(resolve => channel.write(slice, resolve))
+    await new Promise(resolve => channel.write(sliceData, resolve))
     await connection.heartbeat.roundTrip()
-    const fitting = Math.round((slice.length * sliceMs) / (performance.now() - sliceStartMs))
+    const fitting = Math.round((sliceData.length * sliceMs) / (performance.now() - sliceStartMs))
     // A short last slice measures the latency, not the rate.
-    if (slice.length === sliceSize || fitting > sliceSize || performance.now() - sliceStartMs > sliceMs)
-      sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceSize * 4, maxSliceBytes)))
-    onSent(slice.length)
-    unsentBytes = unsentBytes.subarray(slice.length)
+    if (sliceData.length === sliceBytes || fitting > sliceBytes || performance.now() - sliceStartMs > sliceMs)
+      sliceBytesOf.set(connection, Math.max(minBytesToExtendDeadline, Math.min(fitting, sliceBytes * 4, maxSliceBytes)))
+    onSent(sliceData.length)
+    unsentBytes = unsentBytes.subarray(sliceData.length)
   }
   if (channel.writable) channel.end(unsentBytes.length > 0 ? unsentBytes : undefined)
 }

@@ -23,10 +23,10 @@ export function openSshSessionsInAdvance(connection: SshConnection, sessionCount
       timeoutMs: openTimeoutMs,
     })
     if (!newSession) return
-    const session = { ...newSession, token }
-    const dropSession = () => spareSessions.delete(session) && session.release()
-    spareSessions.add(session)
-    session.channel.on('error', dropSession).on('exit', dropSession).on('close', dropSession)
+    const spareSession = { ...newSession, token }
+    const dropSession = () => spareSessions.delete(spareSession) && spareSession.release()
+    spareSessions.add(spareSession)
+    spareSession.channel.on('error', dropSession).on('exit', dropSession).on('close', dropSession)
   }
   // Ignore errors: the script that would have used the session reports the problem.
   for (let sessionsLeft = sessionCount; sessionsLeft > 0; sessionsLeft--) openSpare(newToken()).catch(() => {})

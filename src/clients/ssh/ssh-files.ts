@@ -12,8 +12,8 @@ export interface SshFileCache {
   /** Returns the file's text, or '' if it does not exist. */
   text(path: string): Promise<string>
   knownKeys(knownHostsFile: string): Promise<readonly KnownHostKey[]>
-  identity(keyFile: string): Promise<SshIdentity>
-  config(configPath: string): Promise<SshConfigFile>
+  readIdentity(keyFile: string): Promise<SshIdentity>
+  readConfig(configPath: string): Promise<SshConfigFile>
   glob(pattern: string): Promise<readonly string[]>
   /** Returns our own user name from the password database. */
   localUser(): string
@@ -24,19 +24,19 @@ export function createSshFileCache(): SshFileCache {
   return {
     text: memoize(readIfThere),
     knownKeys: memoize(async file => parseKnownHosts(await readIfThere(expandTilde(file)), file)),
-    identity: memoize(readSshIdentity),
-    config: memoize(readSshConfigFile),
+    readIdentity: memoize(readSshIdentity),
+    readConfig: memoize(readSshConfigFile),
     glob: memoize(globPaths),
     localUser: () => (localUser ??= userInfo().username),
   }
 }
 
-function memoize<T>(read: (path: string) => Promise<T>): (path: string) => Promise<T> {
+function memoize<T>(readUncached: (path: string) => Promise<T>): (path: string) => Promise<T> {
   const cache = new Map<string, Promise<T>>()
   return path => {
     const cachedRead = cache.get(path)
     if (cachedRead) return cachedRead
-    const pendingRead = read(path)
+    const pendingRead = readUncached(path)
     cache.set(path, pendingRead)
     pendingRead.catch(() => cache.delete(path))
     return pendingRead

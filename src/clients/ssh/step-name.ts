@@ -17,8 +17,8 @@ const maxUnitNameLength = 255
  * Keeps letters, digits, `.` and `-`. Other bytes, and a leading `.`, become `_` and two hex
  * digits.
  */
-export function escapeUnitName(name: string): string {
-  const escapedChars = [...Buffer.from(name)].map((byte, index) => {
+export function escapeUnitName(unescapedName: string): string {
+  const escapedChars = [...Buffer.from(unescapedName)].map((byte, index) => {
     const char = String.fromCharCode(byte)
     return /[A-Za-z0-9-]/.test(char) || (char === '.' && index > 0) ? char : `_${byte.toString(16).padStart(2, '0')}`
   })
@@ -46,15 +46,15 @@ export function getStepFoldersAndUnit({ run, part, base = dcosctlDataDirOnNode }
   readonly folder: string
   readonly unit: string
 } {
-  const runName = escapeUnitName(run)
-  const partName = escapeUnitName(part)
-  const unit = `dcosctl-${runName}-${partName}`
+  const escapedRunId = escapeUnitName(run)
+  const escapedPartId = escapeUnitName(part)
+  const unit = `dcosctl-${escapedRunId}-${escapedPartId}`
   if (!run || !part) throw new RangeError('a step needs a run and a part')
   if (unit.length + '.service'.length > maxUnitNameLength)
     throw new RangeError(`'${part}' of run ${run} is too long for a unit name`)
-  return { base, runFolder: `${base}/${runName}`, folder: `${base}/${runName}/${partName}`, unit }
+  return { base, runFolder: `${base}/${escapedRunId}`, folder: `${base}/${escapedRunId}/${escapedPartId}`, unit }
 }
 
 /** Gives each attempt its own name on the node, so that nobody reads the result of an earlier attempt. */
-export const partIdForAttempt = (partId: string, attempt: number): string =>
-  attempt === 1 ? partId : `${partId}/try-${attempt}`
+export const partIdForAttempt = (partId: string, attemptNumber: number): string =>
+  attemptNumber === 1 ? partId : `${partId}/try-${attemptNumber}`

@@ -33,35 +33,35 @@ export interface RunningStep {
 export interface StepScriptOutput {
   readonly step: NodeStepState
   /** The text that follows the state report. */
-  readonly rest: string
+  readonly restText: string
   /**
    * The outcome of a start: whether the step was started or found (`start`), a higher token and its owner (`fenced`),
    * or another running step (`busy`).
    */
   readonly start?: 'begun' | 'found'
-  readonly fenced?: string
-  readonly busy?: RunningStep
+  readonly higherTokenAndRun?: string
+  readonly otherRunningStep?: RunningStep
 }
 
 /** Parses the output of a step script. @throws Error if it is incomplete or not from our scripts */
 export function parseStepScriptOutput(stdout: string): StepScriptOutput {
-  const fenced = /^fenced=(.*)/.exec(stdout)?.[1]
-  if (fenced !== undefined) return { step: { state: 'absent' }, rest: '', fenced }
-  const busy = parseRunningStep(stdout)
-  if (busy) return { step: { state: 'absent' }, rest: '', busy }
+  const higherTokenAndRun = /^fenced=(.*)/.exec(stdout)?.[1]
+  if (higherTokenAndRun !== undefined) return { step: { state: 'absent' }, restText: '', higherTokenAndRun }
+  const otherRunningStep = parseRunningStep(stdout)
+  if (otherRunningStep) return { step: { state: 'absent' }, restText: '', otherRunningStep }
   const end = stdout.indexOf('end=look\n')
   if (end < 0) throw new OperationError(`the answer about a step was cut short: ${JSON.stringify(stdout.slice(-80))}`)
-  const fields = new Map(
+  const reportFields = new Map(
     stdout
       .slice(0, end)
       .split('\n')
       .map(line => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
   )
-  const start = fields.get('start')
+  const startOutcome = reportFields.get('start')
   return {
-    step: stateOf(fields),
-    rest: stdout.slice(end + 'end=look\n'.length),
-    ...(start === 'begun' || start === 'found' ? { start } : {}),
+    step: stateOf(reportFields),
+    restText: stdout.slice(end + 'end=look\n'.length),
+    ...(startOutcome === 'begun' || startOutcome === 'found' ? { start: startOutcome } : {}),
   }
 }
 
@@ -85,37 +85,37 @@ export function parseRunningStep(stdout: string): RunningStep | undefined {
   }
 }
 
-function stateOf(fields: ReadonlyMap<string, string>): NodeStepState {
-  const outputBytes = number(fields, 'output') ?? 0
-  const exit = number(fields, 'exit')
-  if (exit !== undefined) return { state: 'ended', exit, outputBytes }
+function stateOf(reportFields: ReadonlyMap<string, string>): NodeStepState {
+  const outputBytes = number(reportFields, 'output') ?? 0
+  const exitCode = number(reportFields, 'exit')
+  if (exitCode !== undefined) return { state: 'ended', exit: exitCode, outputBytes }
 
-  const isUnitActive = ['active', 'activating', 'reloading'].includes(fields.get('ActiveState') ?? '')
-  const startRecord = fields.get('started')
+  const isUnitActive = ['active', 'activating', 'reloading'].includes(reportFields.get('ActiveState') ?? '')
+  const startRecord = reportFields.get('started')
   if (startRecord === undefined) {
     if (isUnitActive) {
-      if (fields.get('SubState') === 'exited')
+      if (reportFields.get('SubState') === 'exited')
         return { state: 'lost', reason: 'its unit ended without a result', outputBytes }
       return { state: 'running', since: undefined, outputBytes }
     }
-    return { state: fields.has('folder') ? 'claimed' : 'absent' }
+    return { state: reportFields.has('folder') ? 'claimed' : 'absent' }
   }
 
   const toLostState = (reason: string): NodeStepState => ({ state: 'lost', reason, outputBytes })
-  const [startBootId, invocationId, , startedAt] = startRecord.split(' ')
-  if (startBootId !== fields.get('boot')) return toLostState('the node restarted while the step was running')
-  if (!isUnitActive) return toLostState(`its unit is ${fields.get('ActiveState') ?? 'unknown'} and left no exit`)
-  if (fields.get('SubState') === 'exited') return toLostState('its unit ended without leaving an exit')
-  const liveInvocationId = fields.get('InvocationID')
+  const [startBootId, invocationId, , startSecondsText] = startRecord.split(' ')
+  if (startBootId !== reportFields.get('boot')) return toLostState('the node restarted while the step was running')
+  if (!isUnitActive) return toLostState(`its unit is ${reportFields.get('ActiveState') ?? 'unknown'} and left no exit`)
+  if (reportFields.get('SubState') === 'exited') return toLostState('its unit ended without leaving an exit')
+  const liveInvocationId = reportFields.get('InvocationID')
   if (liveInvocationId && invocationId !== 'none' && liveInvocationId !== invocationId)
     return toLostState('its unit was started a second time by somebody else')
   // The time since the step's last output. It is negative if the node's clock was set back.
-  const silentSeconds = Number(fields.get('silent'))
-  return { state: 'running', since: Number(startedAt), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
+  const silentSeconds = Number(reportFields.get('silent'))
+  return { state: 'running', since: Number(startSecondsText), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
 }
 
-function number(fields: ReadonlyMap<string, string>, fieldName: string): number | undefined {
-  const fieldText = fields.get(fieldName)
+function number(reportFields: ReadonlyMap<string, string>, fieldName: string): number | undefined {
+  const fieldText = reportFields.get(fieldName)
   if (fieldText === undefined) return undefined
   if (!/^\s*\d+\s*$/.test(fieldText))
     throw new OperationError(`a step's ${fieldName} reads ${JSON.stringify(fieldText)}, which is no number`)

@@ -8,7 +8,7 @@ import type { RunAs } from './host.ts'
 
 export interface SudoSettings {
   /** Set if sudo must never be tried: each refusal would send a mail to root. */
-  readonly isOff?: boolean | undefined
+  readonly isSudoOff?: boolean | undefined
   readonly password?: Secret | undefined
 }
 
@@ -18,10 +18,10 @@ export const useSudoSuggestion = 'log in as a user who may use sudo: change `ssh
 export function chooseSudoMode(
   { node, user }: { readonly node: string; readonly user: string },
   runAs: RunAs,
-  { isOff, password }: SudoSettings,
+  { isSudoOff, password }: SudoSettings,
 ): SudoMode {
   if (runAs === 'login' || user === 'root') return 'none'
-  if (!isOff) return password ? 'with-password' : 'without-password'
+  if (!isSudoOff) return password ? 'with-password' : 'without-password'
   const targetUser = typeof runAs === 'string' ? 'root' : 'user' in runAs ? runAs.user : runAs.owner
   if (runAs === 'root-if-allowed' || targetUser === user) return 'none'
   throw new SudoRefusedError(node, {
@@ -37,7 +37,7 @@ export function chooseSudoMode(
  */
 export function detectSudoError(
   node: string,
-  user: string,
+  loginUser: string,
   sudoMode: SudoMode,
   stderr: string,
 ): SudoRefusedError | undefined {
@@ -47,25 +47,25 @@ export function detectSudoError(
   // sudo reads these files in alphabetical order and the last matching line wins, hence the `zz-` prefix.
   const suggestSudoers = (sudoersLine: string) =>
     suggest`on ${node}, as root, allow it:  echo ${sudoersLine} >>/etc/sudoers.d/zz-dcosctl`
-  const allowSuggestion = suggestSudoers(`${user} ALL=(ALL) NOPASSWD: ALL`)
+  const allowSuggestion = suggestSudoers(`${loginUser} ALL=(ALL) NOPASSWD: ALL`)
   if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(stderr))
-    return buildRefusal(`${user} may not use sudo on ${node}`, allowSuggestion)
+    return buildRefusal(`${loginUser} may not use sudo on ${node}`, allowSuggestion)
   if (/must have a tty/i.test(stderr))
     return buildRefusal(
-      `sudo on ${node} requires a terminal for ${user} (requiretty), which dcosctl never opens`,
-      suggestSudoers(`Defaults:${user} !requiretty`),
+      `sudo on ${node} requires a terminal for ${loginUser} (requiretty), which dcosctl never opens`,
+      suggestSudoers(`Defaults:${loginUser} !requiretty`),
     )
   if (
     sudoMode === 'with-password' &&
     (hasSudoPromptedTwice(stderr) || /incorrect password|no password was provided/i.test(stderr))
   )
     return buildRefusal(
-      `sudo on ${node} does not take the password given for ${user}`,
+      `sudo on ${node} does not take the password given for ${loginUser}`,
       'correct what `ssh.sudoPassword` in the cluster file points to',
     )
   if (/password is required|terminal is required|askpass/i.test(stderr))
     return buildRefusal(
-      `sudo on ${node} requires a password for ${user}`,
+      `sudo on ${node} requires a password for ${loginUser}`,
       allowSuggestion,
       'or set `ssh.sudoPassword` in the cluster file',
     )

@@ -34,7 +34,7 @@ export interface SshTarget {
   /** The file to which an unknown key would be added. Used in messages. */
   readonly knownHostsFile: string
   readonly configFile: string
-  readonly notes: readonly SshConfigNote[]
+  readonly configNotes: readonly SshConfigNote[]
 }
 
 export function describeTarget({ name, host, port }: SshTarget): string {
@@ -48,7 +48,7 @@ export function buildSshTestCommand({ alias, host, port, user, proxyCommand, con
 }
 
 /** Returns the `state` of an error before the login, with the lines of ~/.ssh/config that may explain it. */
-export const describeStateBeforeLogin = ({ notes }: SshTarget, concern: SshConcern): readonly string[] => [
+export const describeStateBeforeLogin = ({ configNotes }: SshTarget, affectedPhase: SshConcern): readonly string[] => [
   'Nothing was run on it.',
-  ...new Set(notes.filter(note => note.concern === concern).map(({ text }) => text)),
+  ...new Set(configNotes.filter(note => note.concern === affectedPhase).map(({ text }) => text)),
 ]

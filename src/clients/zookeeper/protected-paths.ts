@@ -27,8 +27,8 @@ export const belongsToQuota = (path: ByteString, chroot = ''): boolean => (chroo
  * True for the counter of a lock that belongs to a cluster file with a longer chroot, such as `/solr/dcosctl/token`. Its
  * parent is then that lock.
  */
-export const isTokenOfOtherLock = (path: ByteString, data: Buffer | null): boolean =>
-  path.endsWith(`${dcosctlZnodePath}/token`) && /^\d+$/.test(String(data))
+export const isTokenOfOtherLock = (path: ByteString, znodeData: Buffer | null): boolean =>
+  path.endsWith(`${dcosctlZnodePath}/token`) && /^\d+$/.test(String(znodeData))
 
 /** True for quota counters, which servers write without transactions (DataTree.java, updateQuotaForPath). */
 export const isQuotaStatsPath = (path: ByteString, chroot = ''): boolean =>

@@ -12,9 +12,9 @@ const keyBytesByPrefix: ReadonlyMap<string, number> = new Map([
 ])
 
 /** Returns why backups can't be encrypted for this recipient, or undefined if they can. */
-export function findRecipientProblem(recipient: string): string | undefined {
+export function findRecipientProblem(ageRecipient: string): string | undefined {
   const typoMessage = 'has a typo; copy it again from:  age-keygen -y KEY-FILE'
-  const decodedKey = bech32.decodeUnsafe(recipient, false)
+  const decodedKey = bech32.decodeUnsafe(ageRecipient, false)
   if (!decodedKey) return typoMessage
   const expectedBytes = keyBytesByPrefix.get(decodedKey.prefix)
   if (expectedBytes === undefined) return "needs a plugin of age, which dcosctl can't run; use a key from age-keygen"
@@ -27,13 +27,13 @@ export function findRecipientProblem(recipient: string): string | undefined {
  * @throws DcosctlError USAGE if one is invalid
  */
 export function assertValidRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
-  const mistakeLines = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
-    const reason = findRecipientProblem(recipient)
-    return reason === undefined ? [] : `  encryption[${index}] ${reason}`
+  const errorLines = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
+    const problem = findRecipientProblem(recipient)
+    return problem === undefined ? [] : `  encryption[${index}] ${problem}`
   })
-  if (mistakeLines.length === 0) return
+  if (errorLines.length === 0) return
   throw usageError(
-    ["Backups can't be encrypted as the cluster file says:", ...mistakeLines],
+    ["Backups can't be encrypted as the cluster file says:", ...errorLines],
     'correct `encryption` in the cluster file, then try again',
   )
 }

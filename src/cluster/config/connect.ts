@@ -15,10 +15,10 @@ interface NamedServer extends ZookeeperAddress {
   readonly address: string
 }
 
-export const connectionStringSchema = z.string().transform((text, context): ConnectionString => {
-  const parseResult = parseConnectionString(text)
+export const connectionStringSchema = z.string().transform((connectionString, zodContext): ConnectionString => {
+  const parseResult = parseConnectionString(connectionString)
   if ('servers' in parseResult) return parseResult
-  context.addIssue(parseResult.problem)
+  zodContext.addIssue(parseResult.problem)
   return z.NEVER
 })
 
@@ -37,12 +37,12 @@ const namings: readonly ((server: ZookeeperAddress) => string)[] = [
 
 /** Names all servers in the first way that tells them apart. */
 export function nameServers(servers: readonly ZookeeperAddress[]): NamedServer[] {
-  const names = namings
-    .map(nameServer => servers.map(server => toNodeName(nameServer(server))))
+  const uniqueNames = namings
+    .map(namingFunction => servers.map(server => toNodeName(namingFunction(server))))
     .find(candidateNames => new Set(candidateNames).size === servers.length && !candidateNames.includes(''))
   return servers.map((server, index) => ({
     ...server,
-    name: names?.[index] ?? `server-${index + 1}`,
+    name: uniqueNames?.[index] ?? `server-${index + 1}`,
     address: formatZookeeperAddress(server),
   }))
 }

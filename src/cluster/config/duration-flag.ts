@@ -6,8 +6,8 @@ import { maxWaitSeconds, parseDuration } from './duration.ts'
  * Returns the duration in seconds.
  * @throws DcosctlError USAGE
  */
-export function parseDurationFlag(flagName: string, text: string): number {
-  const seconds = parseDuration(text)
+export function parseDurationFlag(flagName: string, flagValue: string): number {
+  const seconds = parseDuration(flagValue)
   if (seconds !== undefined && seconds <= maxWaitSeconds) return seconds
-  throw usageError(`--${flagName} ${text} is not a duration such as 90s, 10m or 1h30m, up to 24d.`)
+  throw usageError(`--${flagName} ${flagValue} is not a duration such as 90s, 10m or 1h30m, up to 24d.`)
 }

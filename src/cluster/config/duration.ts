@@ -27,13 +27,13 @@ export function formatDuration(seconds: number): string {
     [Math.floor((wholeSeconds % 3600) / 60), 'min'],
     [wholeSeconds % 60, 's'],
   ] as const
-  const partTexts = amountsWithUnits.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
-  return partTexts.length > 0 ? partTexts.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
+  const amountTexts = amountsWithUnits.filter(([amount]) => amount > 0).map(([amount, unit]) => `${amount} ${unit}`)
+  return amountTexts.length > 0 ? amountTexts.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
 }
 
 /** Formats the time since `time` in its largest units: `3 d 2 h`, `1 h 5 min`. */
-export function formatAge(time: string | Date, now: Date, maxUnits = 2): string {
-  const ageSeconds = Math.max(0, (now.getTime() - new Date(time).getTime()) / 1000)
+export function formatAge(pastTime: string | Date, now: Date, maxUnits = 2): string {
+  const ageSeconds = Math.max(0, (now.getTime() - new Date(pastTime).getTime()) / 1000)
   const days = Math.floor(ageSeconds / units.d)
   const hours = Math.floor((ageSeconds % units.d) / units.h)
   const ageText = days === 0 ? formatDuration(ageSeconds) : `${days} d${hours > 0 ? ` ${hours} h` : ''}`

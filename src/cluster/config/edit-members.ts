@@ -39,23 +39,23 @@ export function parseMembers(fileText: string): readonly EnsembleMember[] {
 }
 
 /** @throws OperationError if the file is written in a way that this can't edit */
-export function editMemberInText(fileText: string, memberName: NodeName, edit: MemberEdit | null): string {
+export function editMemberInText(fileText: string, memberName: NodeName, memberEdit: MemberEdit | null): string {
   const members = parseMembers(fileText)
   const oldEntry = members.find(member => member.name === memberName)
-  const newEntry = edit ? applyMemberEdit(members, memberName, edit) : undefined
+  const newEntry = memberEdit ? applyMemberEdit(members, memberName, memberEdit) : undefined
   if (isDeepStrictEqual(oldEntry, newEntry)) return fileText
   const entryIndex = oldEntry ? members.indexOf(oldEntry) : members.length
   const list = parseDocument(fileText).get('members', true)
   if (!isSeq(list) || list.flow) throw new OperationError('`members` is no list with a dash before each entry')
-  const { start, end, dash, item } = locateEntry(fileText, list, Math.min(entryIndex, members.length - 1))
+  const { startOffset, endOffset, dash, item } = locateEntry(fileText, list, Math.min(entryIndex, members.length - 1))
   const lineBreak = fileText.includes('\r\n') ? '\r\n' : '\n'
   const entryLines = newEntry ? formatEntry(newEntry, oldEntry && { item, entry: oldEntry }) : []
-  const dashComments = (oldEntry && newEntry && fileText.slice(start, item.range?.[0]).match(/#.*/g)) || []
-  const entryText = [...dashComments, ...entryLines]
-    .map((line, i) => `${i === 0 ? dash : ' '.repeat(dash.length)}${line}${lineBreak}`)
+  const commentsAfterDash = (oldEntry && newEntry && fileText.slice(startOffset, item.range?.[0]).match(/#.*/g)) || []
+  const entryText = [...commentsAfterDash, ...entryLines]
+    .map((line, lineIndex) => `${lineIndex === 0 ? dash : ' '.repeat(dash.length)}${line}${lineBreak}`)
     .join('')
-  const textBefore = fileText.slice(0, oldEntry ? start : end)
-  const newText = textBefore + (textBefore.endsWith('\n') ? '' : lineBreak) + entryText + fileText.slice(end)
+  const textBefore = fileText.slice(0, oldEntry ? startOffset : endOffset)
+  const newText = textBefore + (textBefore.endsWith('\n') ? '' : lineBreak) + entryText + fileText.slice(endOffset)
   if (isDeepStrictEqual(parseMembers(newText), members.toSpliced(entryIndex, 1, ...(newEntry ? [newEntry] : []))))
     return newText
   throw new OperationError('other entries would change too, as through an alias')
@@ -65,31 +65,31 @@ export function editMemberInText(fileText: string, memberName: NodeName, edit: M
 function locateEntry(
   fileText: string,
   yamlMembers: YAMLSeq,
-  index: number,
-): { start: number; end: number; dash: string; item: YAMLMap } {
-  const item = yamlMembers.items[index]
-  if (!isMap(item) || !item.range) throw new OperationError('an entry of `members` is an alias')
-  const [valueStart, valueEnd] = item.range
+  entryIndex: number,
+): { startOffset: number; endOffset: number; dash: string; item: YAMLMap } {
+  const yamlEntry = yamlMembers.items[entryIndex]
+  if (!isMap(yamlEntry) || !yamlEntry.range) throw new OperationError('an entry of `members` is an alias')
+  const [valueStart, valueEnd] = yamlEntry.range
   const dashMatch = [...fileText.slice(0, valueStart).matchAll(/^ *-(?=\s)/gm)].at(-1)
   const lineEnd = fileText.indexOf('\n', fileText.slice(0, valueEnd).trimEnd().length)
   return {
-    start: dashMatch?.index ?? 0,
-    end: lineEnd < 0 ? fileText.length : lineEnd + 1,
+    startOffset: dashMatch?.index ?? 0,
+    endOffset: lineEnd < 0 ? fileText.length : lineEnd + 1,
     dash: `${dashMatch?.[0]} `,
-    item,
+    item: yamlEntry,
   }
 }
 
 function formatEntry(
-  entry: EnsembleMember,
+  newEntry: EnsembleMember,
   old: { readonly item: YAMLMap; readonly entry: EnsembleMember } | undefined,
 ): readonly string[] {
-  const document = new Document(old?.item ?? {})
-  const [oldValues, newValues] = [new Map(Object.entries(old?.entry ?? {})), new Map(Object.entries(entry))]
-  for (const key of oldValues.keys()) if (!newValues.has(key)) document.delete(key)
-  for (const [key, value] of newValues) if (!isDeepStrictEqual(value, oldValues.get(key))) document.set(key, value)
+  const yamlDocument = new Document(old?.item ?? {})
+  const [oldValues, newValues] = [new Map(Object.entries(old?.entry ?? {})), new Map(Object.entries(newEntry))]
+  for (const fieldName of oldValues.keys()) if (!newValues.has(fieldName)) yamlDocument.delete(fieldName)
+  for (const [key, value] of newValues) if (!isDeepStrictEqual(value, oldValues.get(key))) yamlDocument.set(key, value)
   // These are outside the lines that are replaced.
   if (old)
     Object.assign(old.item, { commentBefore: null, comment: old.item.flow ? old.item.comment?.split('\n')[0] : null })
-  return document.toString({ lineWidth: 0, verifyAliasOrder: false }).trim().split(/\r?\n/)
+  return yamlDocument.toString({ lineWidth: 0, verifyAliasOrder: false }).trim().split(/\r?\n/)
 }

@@ -26,10 +26,10 @@ export const hasTrustedOwner = ({ uid }: Pick<FileFacts, 'uid'>, currentUser: Cu
   uid === 0 || uid === currentUser.uid || uid === currentUser.sudoUid
 
 /** Returns why a cluster file found in the current folder can't be trusted, or undefined if it can. */
-export function findWhyAutoFoundConfigIsUntrusted(file: FileFacts, account: CurrentUser): string | undefined {
-  if (!hasTrustedOwner(file, account)) return `it belongs to user ${file.uid}, not to you`
-  if (account.uid === 0 && file.mode & groupWriteBit) return 'its group can write it, and you are root'
-  return findWhyNamedConfigIsUntrusted(file)
+export function findWhyAutoFoundConfigIsUntrusted(fileStats: FileFacts, currentUser: CurrentUser): string | undefined {
+  if (!hasTrustedOwner(fileStats, currentUser)) return `it belongs to user ${fileStats.uid}, not to you`
+  if (currentUser.uid === 0 && fileStats.mode & groupWriteBit) return 'its group can write it, and you are root'
+  return findWhyNamedConfigIsUntrusted(fileStats)
 }
 
 /**

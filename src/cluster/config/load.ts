@@ -39,34 +39,34 @@ type ParseResult =
   | { readonly findings: readonly ConfigProblem[] }
 
 /** Returns the parsed file with defaults filled in, or all of its errors. Pure. */
-export function parseClusterFile(text: string): ParseResult {
-  const sizeProblem = findConfigTooLargeProblem(text)
+export function parseClusterFile(fileText: string): ParseResult {
+  const sizeProblem = findConfigTooLargeProblem(fileText)
   if (sizeProblem !== undefined) return { findings: [{ line: 1, path: '', says: sizeProblem }] }
-  const document = parseYamlWithLocations(text)
-  if ('mistakes' in document) {
-    const mistakes = document.mistakes.map(mistake => ({ path: '', ...mistake }))
+  const yamlDoc = parseYamlWithLocations(fileText)
+  if ('problems' in yamlDoc) {
+    const mistakes = yamlDoc.problems.map(syntaxError => ({ path: '', ...syntaxError }))
     return { findings: truncateProblemList(mistakes, count => ({ line: 1, path: '', says: `and ${count} more` })) }
   }
-  if (document.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
+  if (yamlDoc.value === null) return { findings: [{ line: 1, path: '', says: 'the file is empty' }] }
   const toProblem = (valuePath: ValuePath, message: string): ConfigProblem => ({
-    line: document.lineOf(valuePath),
+    line: yamlDoc.lineOf(valuePath),
     path: formatValuePath(valuePath),
     says: message,
   })
-  const masterCountProblem = findTooManyMastersProblem(document.value)
+  const masterCountProblem = findTooManyMastersProblem(yamlDoc.value)
   if (masterCountProblem !== undefined) return { findings: [toProblem(['masters'], masterCountProblem)] }
-  const parseResult = chooseSchema(document.value).safeParse(document.value)
+  const parseResult = chooseSchema(yamlDoc.value).safeParse(yamlDoc.value)
   const locateProblems = (valueProblems: readonly ValueProblem[]) =>
     byLine(truncateProblemList(valueProblems, andMore).map(({ path, text }) => toProblem(path, text)))
   if (!parseResult.success) {
-    const mistakes = withUnicodeSpaceErrors(text, locateProblems(parseResult.error.issues.flatMap(issueToProblems)))
-    return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
+    const mistakes = withUnicodeSpaceErrors(fileText, locateProblems(parseResult.error.issues.flatMap(issueToProblems)))
+    return { findings: mistakes.map(problem => ({ path: '', ...problem })) }
   }
   const violations = findClusterFileRuleViolations(parseResult.data)
   const fatalViolations = violations.filter(({ isWarning }) => !isWarning)
   if (fatalViolations.length > 0) return { findings: locateProblems(fatalViolations) }
-  const alterations = [...findClampedDurations(document.value, parseResult.data), ...findGarbledValues(document.value)]
-  return { file: parseResult.data, warnings: locateProblems([...violations, ...alterations]) }
+  const valueWarnings = [...findClampedDurations(yamlDoc.value, parseResult.data), ...findGarbledValues(yamlDoc.value)]
+  return { file: parseResult.data, warnings: locateProblems([...violations, ...valueWarnings]) }
 }
 
 function chooseSchema(file: unknown) {
@@ -83,7 +83,7 @@ function findClampedDurations(written: unknown, usedValue: unknown, path: ValueP
       : [{ path, text: `is ${written}, which is too long: ${usedValue} is used` }]
   if (typeof written !== 'object' || written === null || typeof usedValue !== 'object' || usedValue === null) return []
   const inside = new Map<string, unknown>(Object.entries(usedValue))
-  return Object.entries(written).flatMap(([key, value]) => findClampedDurations(value, inside.get(key), [...path, key]))
+  return Object.entries(written).flatMap(([key, child]) => findClampedDurations(child, inside.get(key), [...path, key]))
 }
 
 /** Returns a warning for each value with bytes that are not UTF-8. A refusal would stop nightly backups that work. */
@@ -91,8 +91,8 @@ function findGarbledValues(value: unknown, path: ValuePath = []): ValueProblem[]
   if (typeof value === 'string')
     return value.includes('\uFFFD') ? [{ path, text: 'has a character that is not UTF-8, and is read as U+FFFD' }] : []
   if (typeof value !== 'object' || value === null) return []
-  const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value)
-  return entries.flatMap(([key, child]) => findGarbledValues(child, [...path, key]))
+  const childEntries = Array.isArray(value) ? [...value.entries()] : Object.entries(value)
+  return childEntries.flatMap(([key, child]) => findGarbledValues(child, [...path, key]))
 }
 
 const andMore = (omittedCount: number) => ({ path: [], text: `and ${omittedCount} more` })
@@ -124,7 +124,7 @@ export function listConfigLocations(
 
 const sources = new WeakMap<ClusterFile, { readonly path: string; readonly text: string }>()
 
-export const getClusterFilePath = (file: ClusterFile): string | undefined => sources.get(file)?.path
+export const getClusterFilePath = (clusterFile: ClusterFile): string | undefined => sources.get(clusterFile)?.path
 
 /** Returns the original text of the cluster file, including comments. */
 export const getClusterFileText = (file: ClusterFile): string => sources.get(file)?.text ?? stringify(file)
@@ -149,12 +149,12 @@ export async function loadClusterFile(
       return { path, file: parseResult.file, warnings }
     }
     // In a file that is no text at all, the parser's findings are noise.
-    const shownFindings = problem && text.includes('\0') ? [] : parseResult.findings
-    const mistakeLines = [...(problem ? [{ path: '', ...problem }] : []), ...shownFindings].map(
-      mistake => `  ${formatProblem(mistake)}`,
+    const shownProblems = problem && text.includes('\0') ? [] : parseResult.findings
+    const problemLines = [...(problem ? [{ path: '', ...problem }] : []), ...shownProblems].map(
+      shownProblem => `  ${formatProblem(shownProblem)}`,
     )
     throw usageError(
-      [`${path} has ${mistakeLines.length === 1 ? 'a mistake' : `${mistakeLines.length} mistakes`}:`, ...mistakeLines],
+      [`${path} has ${problemLines.length === 1 ? 'a mistake' : `${problemLines.length} mistakes`}:`, ...problemLines],
       `edit ${path}, then try again`,
     )
   }
@@ -238,8 +238,8 @@ const deepest = (issues: readonly z.core.$ZodIssue[]): number => Math.max(0, ...
 const rewordZodMessage = (message: string): string =>
   message.replace(/^Invalid input: /, '').replace(/^Invalid /, 'is not a valid ')
 
-const byLine = (findings: readonly ConfigProblem[]): readonly ConfigProblem[] =>
-  findings.toSorted((a, b) => a.line - b.line)
+const byLine = (problems: readonly ConfigProblem[]): readonly ConfigProblem[] =>
+  problems.toSorted((a, b) => a.line - b.line)
 
 /**
  * The limit on lines plus commas. Ten thousand agents with every setting make 60,000, which parse in about a second.

@@ -14,7 +14,7 @@ export interface EditedClusterFile {
   readonly file: ClusterFile
   readonly oldAddresses: readonly string[]
   /** The sentence for the plan. */
-  readonly note: string
+  readonly planNote: string
   save(): Promise<void>
 }
 
@@ -28,11 +28,11 @@ export async function changeMasterAddresses(
   newAddressFlags: readonly string[],
 ): Promise<EditedClusterFile | undefined> {
   const addressByName = parseNewAddresses(newAddressFlags, file)
-  const changes = file.masters.flatMap(({ name, address: from }, index) => {
-    const to = addressByName.get(name) ?? from
-    return to === from ? [] : [{ name, index, from, to }]
+  const addressChanges = file.masters.flatMap(({ name, address: oldAddress }, index) => {
+    const newAddress = addressByName.get(name) ?? oldAddress
+    return newAddress === oldAddress ? [] : [{ name, index, from: oldAddress, to: newAddress }]
   })
-  if (changes.length === 0) return undefined
+  if (addressChanges.length === 0) return undefined
   const oldText = getClusterFileText(file)
   const openIfUnchanged = async () => {
     const writableFile = await openForRewrite(path)
@@ -47,19 +47,19 @@ export async function changeMasterAddresses(
   }
   await openIfUnchanged().catch(refuse)
 
-  const document = parseDocument(oldText)
-  const newText = changes.reduceRight((editedText, { name, index, to }) => {
-    const yamlNode = document.getIn(['masters', index, 'address'], true)
+  const yamlDocument = parseDocument(oldText)
+  const newText = addressChanges.reduceRight((editedText, { name, index, to }) => {
+    const yamlNode = yamlDocument.getIn(['masters', index, 'address'], true)
     if (!isScalar(yamlNode) || !yamlNode.range) return refuse(new OperationError(`the address of ${name} is an alias`))
-    const quote = /^['"]?/.exec(oldText.slice(yamlNode.range[0]))?.[0]
-    return editedText.slice(0, yamlNode.range[0]) + quote + to + quote + editedText.slice(yamlNode.range[1])
+    const quoteChar = /^['"]?/.exec(oldText.slice(yamlNode.range[0]))?.[0]
+    return editedText.slice(0, yamlNode.range[0]) + quoteChar + to + quoteChar + editedText.slice(yamlNode.range[1])
   }, oldText)
   const parseResult = parseClusterFile(newText)
   if ('findings' in parseResult)
     throw usageError(
-      `With --new-address, the cluster file is wrong: ${parseResult.findings.map(finding => `${finding.path} ${finding.says}`).join('; ')}.`,
+      `With --new-address, the cluster file is wrong: ${parseResult.findings.map(problem => `${problem.path} ${problem.says}`).join('; ')}.`,
     )
-  const oldAddresses = changes.map(({ from }) => from)
+  const oldAddresses = addressChanges.map(({ from }) => from)
   const { masters, ...otherSettings } = parseResult.file
   const addressWords = JSON.stringify([otherSettings, masters.map(({ host, jump }) => [host, jump])]).split(/[^\d.]/)
   const leftover = oldAddresses.find(oldAddress => addressWords.includes(oldAddress))
@@ -67,7 +67,7 @@ export async function changeMasterAddresses(
   return {
     file: parseResult.file,
     oldAddresses,
-    note: `In ${path}, ${formatFullList(changes.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
+    planNote: `In ${path}, ${formatFullList(addressChanges.map(({ name, from, to }) => `${name} moves from ${from} to ${to}`))}. Change any other copy of that file yourself.`,
     async save() {
       await openIfUnchanged()
         .then(({ save }) => save(newText))
@@ -80,14 +80,14 @@ function parseNewAddresses(flagValues: readonly string[], { masters }: ClusterFi
   const masterNames = masters.map(({ name }) => name)
   const addressByName = new Map<NodeName, string>()
   for (const assignment of flagValues.flatMap(flagValue => flagValue.split(','))) {
-    const [masterName = '', address = '', ...extraParts] = assignment.trim().split('=')
-    if (!masterNames.includes(masterName) || !isIPv4(address) || extraParts.length > 0)
+    const [masterName = '', newAddress = '', ...extraParts] = assignment.trim().split('=')
+    if (!masterNames.includes(masterName) || !isIPv4(newAddress) || extraParts.length > 0)
       throw usageError(
         `--new-address ${assignment} is not a master's name and an IPv4 address. The masters are ${formatFullList(masterNames)}.`,
         suggest`for example:  --new-address ${masterNames[0] ?? 'MASTER'}=10.0.5.11`,
       )
     if (addressByName.has(masterName)) throw usageError(`--new-address names ${masterName} twice.`)
-    addressByName.set(masterName, address)
+    addressByName.set(masterName, newAddress)
   }
   return addressByName
 }

@@ -29,8 +29,8 @@ const numberOfMasters: Rule = ({ masters }) =>
  * Returns a message if the unvalidated file lists too many masters. Runs before the schema, which would spend minutes
  * on a hundred thousand masters.
  */
-export function findTooManyMastersProblem(file: unknown): string | undefined {
-  const masters = typeof file === 'object' && file !== null && 'masters' in file ? file.masters : undefined
+export function findTooManyMastersProblem(rawFile: unknown): string | undefined {
+  const masters = typeof rawFile === 'object' && rawFile !== null && 'masters' in rawFile ? rawFile.masters : undefined
   return Array.isArray(masters) && masters.length > maxMasters ? describeMasterCount(masters.length) : undefined
 }
 
@@ -44,15 +44,15 @@ function uniqueNamesAndAddresses(
 ): readonly BrokenRule[] {
   const violations: BrokenRule[] = []
   const firstPathByValue = new Map<string, string>()
-  const requireUnique = (nameOrAddress: string, path: readonly (string | number)[]) => {
+  const requireUnique = (nameOrAddress: string, valuePath: readonly (string | number)[]) => {
     const firstUsePath = firstPathByValue.get(nameOrAddress)
-    if (firstUsePath) violations.push({ path, text: `${nameOrAddress} is already used at ${firstUsePath}` })
-    else firstPathByValue.set(nameOrAddress, path.join('.'))
+    if (firstUsePath) violations.push({ path: valuePath, text: `${nameOrAddress} is already used at ${firstUsePath}` })
+    else firstPathByValue.set(nameOrAddress, valuePath.join('.'))
   }
-  const checkName = (nodeName: string, path: readonly (string | number)[]) => {
+  const checkName = (nodeName: string, valuePath: readonly (string | number)[]) => {
     if (isIpv4Address(nodeName))
-      violations.push({ path, text: `${nodeName} looks like the address of another node`, isWarning: true })
-    requireUnique(nodeName, path)
+      violations.push({ path: valuePath, text: `${nodeName} looks like the address of another node`, isWarning: true })
+    requireUnique(nodeName, valuePath)
   }
   masters.forEach((master, index) => {
     if (master.name !== master.address) checkName(master.name, [listKey, index, 'name'])
@@ -77,8 +77,8 @@ const storeHasEncryptionSetting: Rule = ({ store, encryption }) =>
  */
 const recipientsAreValid: Rule = ({ encryption }) =>
   (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
-    const text = findRecipientProblem(recipient)
-    return text === undefined ? [] : [{ path: ['encryption', index], text, isWarning: true }]
+    const problem = findRecipientProblem(recipient)
+    return problem === undefined ? [] : [{ path: ['encryption', index], text: problem, isWarning: true }]
   })
 
 const listStores = ({ store, copies = {} }: ClusterFile) => [
@@ -94,8 +94,8 @@ const copiesAreElsewhere: Rule = file => {
   const storesByPlace = Map.groupBy(listStores(file), ({ store }) =>
     's3' in store ? `${store.s3.endpoint} ${store.s3.bucket} ${store.s3.prefix}` : resolve(store.directory),
   )
-  return [...storesByPlace.values()].flatMap(([firstStore, ...duplicates]) =>
-    duplicates.map(({ path }) => ({ path, text: `is the same place as ${firstStore?.path.join('.')}` })),
+  return [...storesByPlace.values()].flatMap(([firstStore, ...duplicateStores]) =>
+    duplicateStores.map(({ path }) => ({ path, text: `is the same place as ${firstStore?.path.join('.')}` })),
   )
 }
 

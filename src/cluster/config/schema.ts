@@ -31,11 +31,11 @@ const port = z.int().min(1).max(65535)
 const httpUrl = z.url({ protocol: /^https?$/, error: 'is not an http or https URL' })
 
 const parsableBy = (parse: (text: string) => unknown) =>
-  z.string().superRefine((text, context) => {
+  z.string().superRefine((settingText, zodContext) => {
     try {
-      parse(text)
+      parse(settingText)
     } catch (error) {
-      context.addIssue(error instanceof Error ? error.message : String(error))
+      zodContext.addIssue(error instanceof Error ? error.message : String(error))
     }
   })
 
@@ -74,10 +74,10 @@ const connectionFields = {
 
 const keepCountSchema = z.int().min(0).default(0)
 
-function isTimeZone(name: string): boolean {
-  if (name === 'UTC') return true // Loading the time zones takes 13 ms.
+function isTimeZone(zoneName: string): boolean {
+  if (zoneName === 'UTC') return true // Loading the time zones takes 13 ms.
   try {
-    new Intl.DateTimeFormat('en-US', { timeZone: name })
+    new Intl.DateTimeFormat('en-US', { timeZone: zoneName })
     return true
   } catch {
     return false

@@ -26,8 +26,8 @@ async function readFrom(secretLabel: string, source: SecretSource, environment: 
     if ('env' in source) return environment[source.env] ?? ''
     if ('file' in source) return await readValidTextFile(source.file, maxSecretBytes)
     // Child processes of Node don't inherit nohup's ignored SIGHUP, so ignore it again.
-    const command = isSighupIgnored(environment) ? `trap '' HUP; ${source.command}` : source.command
-    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { timeout: commandTimeoutMs })
+    const shellCommand = isSighupIgnored(environment) ? `trap '' HUP; ${source.command}` : source.command
+    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', shellCommand], { timeout: commandTimeoutMs })
     return stdout
   } catch (error) {
     const failureReason = 'command' in source ? 'the command failed' : errorMessage(error)

@@ -33,25 +33,25 @@ export interface SigningKeys {
  */
 export function openSigningKeys(path: string, keyComment: string, signerLines: readonly string[]): SigningKeys {
   let cachedKey: Extract<OwnKey, { kind: 'usable' }> | undefined
-  const ownKey = async (): Promise<OwnKey> => {
+  const loadOwnKey = async (): Promise<OwnKey> => {
     const loadedKey = cachedKey ?? (await readKey(path))
     if (loadedKey.kind === 'usable') cachedKey = loadedKey
     return loadedKey
   }
   return {
-    ownKey,
+    ownKey: loadOwnKey,
     async ownOrNewKey() {
-      const existingKey = await ownKey()
+      const existingKey = await loadOwnKey()
       if (existingKey.kind !== 'missing') return existingKey
       try {
         await createKey(path, keyComment)
       } catch (error) {
         return { kind: 'unusable', path, reason: `it can't be made: ${errorMessage(error)}` }
       }
-      const newKey = await ownKey()
+      const newKey = await loadOwnKey()
       return newKey.kind === 'missing' ? { kind: 'unusable', path, reason: 'it was made, and is gone again' } : newKey
     },
-    trusted: async () => listTrustedSigners(await ownKey(), signerLines),
+    trusted: async () => listTrustedSigners(await loadOwnKey(), signerLines),
   }
 }
 
@@ -59,14 +59,14 @@ export function openSigningKeys(path: string, keyComment: string, signerLines: r
  * Like `openSigningKeys`, for a key that the operator provides. It is never created. It may be a link that its group can
  * read, because that is how Kubernetes mounts a secret.
  */
-export function openGivenSigningKey(path: string, signerLines: readonly string[]): SigningKeys {
+export function openGivenSigningKey(keyPath: string, signerLines: readonly string[]): SigningKeys {
   let pendingKey: Promise<OwnKey> | undefined
   const ownKey = async (): Promise<Exclude<OwnKey, { kind: 'missing' }>> => {
-    pendingKey ??= readKey(path, async () => (await stat(path)).mode & 0o007)
-    const givenKey = await pendingKey
-    return givenKey.kind === 'missing'
-      ? { kind: 'unusable', path, reason: 'DCOSCTL_SIGNING_KEY names it, but it does not exist' }
-      : givenKey
+    pendingKey ??= readKey(keyPath, async () => (await stat(keyPath)).mode & 0o007)
+    const providedKey = await pendingKey
+    return providedKey.kind === 'missing'
+      ? { kind: 'unusable', path: keyPath, reason: 'DCOSCTL_SIGNING_KEY names it, but it does not exist' }
+      : providedKey
   }
   return { ownKey, ownOrNewKey: ownKey, trusted: async () => listTrustedSigners(await ownKey(), signerLines) }
 }
@@ -80,10 +80,10 @@ const listTrustedSigners = (ownKey: OwnKey, signerLines: readonly string[]): rea
 
 async function readKey(
   path: string,
-  readRightsOfOthers = async (): Promise<number> => (await lstat(path)).mode & 0o077,
+  readForbiddenModeBits = async (): Promise<number> => (await lstat(path)).mode & 0o077,
 ): Promise<OwnKey> {
   try {
-    if ((await readRightsOfOthers()) !== 0)
+    if ((await readForbiddenModeBits()) !== 0)
       return { kind: 'unusable', path, reason: `others can read it:  chmod 600 ${shellQuoteIfNeeded(path)}` }
     return { kind: 'usable', path, key: parsePrivateKeyFile(await readFile(path, 'utf8')) }
   } catch (error) {
@@ -96,17 +96,17 @@ async function readKey(
  * Generates a signing key and saves it. Never replaces a key, so if two first backups run at once, both sign with the
  * same one.
  */
-async function createKey(path: string, owner: string): Promise<void> {
-  const folder = dirname(path)
-  await mkdir(folder, { recursive: true, mode: 0o700 })
-  const temporary = join(folder, `.signing-key.${randomBytes(6).toString('hex')}.new`)
+async function createKey(keyPath: string, owner: string): Promise<void> {
+  const keyFolder = dirname(keyPath)
+  await mkdir(keyFolder, { recursive: true, mode: 0o700 })
+  const tempKeyPath = join(keyFolder, `.signing-key.${randomBytes(6).toString('hex')}.new`)
   try {
-    await writeFile(temporary, formatPrivateKeyFile(generateSshKey(owner)), { flag: 'wx', mode: 0o600, flush: true })
-    await link(temporary, path).catch((error: unknown) => {
+    await writeFile(tempKeyPath, formatPrivateKeyFile(generateSshKey(owner)), { flag: 'wx', mode: 0o600, flush: true })
+    await link(tempKeyPath, keyPath).catch((error: unknown) => {
       if (!hasErrorCode(error, 'EEXIST')) throw error
     })
   } finally {
-    await rm(temporary, { force: true })
+    await rm(tempKeyPath, { force: true })
   }
-  await fsyncFolder(folder)
+  await fsyncFolder(keyFolder)
 }

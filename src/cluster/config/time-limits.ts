@@ -3,9 +3,9 @@ import type { GateTiming } from '../../plan/types.ts'
 import { parseDuration } from './duration.ts'
 import type { ClusterFile } from './schema.ts'
 
-export function durationToSeconds(duration: string): number {
-  const seconds = parseDuration(duration)
-  if (seconds === undefined) throw new Error(`${duration} is not a duration`)
+export function durationToSeconds(durationText: string): number {
+  const seconds = parseDuration(durationText)
+  if (seconds === undefined) throw new Error(`${durationText} is not a duration`)
   return seconds
 }
 

@@ -10,11 +10,11 @@ export function listZookeeperSecretSources({
   sasl,
   tls,
 }: Pick<ClusterFile['zookeeper'], 'auth' | 'sasl' | 'tls'>): readonly (readonly [key: string, source: SecretSource])[] {
-  const sourceByKey = {
+  const sourceBySetting = {
     'zookeeper.auth': auth,
     'zookeeper.sasl.password': sasl?.password,
     'zookeeper.tls.caPassword': tls?.caPassword,
     'zookeeper.tls.keyPassword': tls?.keyPassword,
   }
-  return Object.entries(sourceByKey).flatMap(([settingName, source]) => (source ? [[settingName, source]] : []))
+  return Object.entries(sourceBySetting).flatMap(([settingName, source]) => (source ? [[settingName, source]] : []))
 }

@@ -24,7 +24,7 @@ interface TlsFile {
   readonly path: string
   readonly bytes: Buffer
   /** Undefined for PKCS #12. A certificate in DER is converted. */
-  readonly pem: string | undefined
+  readonly pemText: string | undefined
 }
 
 const unusableError = ({ key, path }: Pick<TlsFile, 'key' | 'path'>, reason: string, ...next: readonly Suggestion[]) =>
@@ -37,24 +37,24 @@ const passwordError = (tlsFile: TlsFile): DcosctlError =>
 const suggestConversion = ({ path }: Pick<TlsFile, 'path'>, opensslArgs: ShellCommand): Suggestion =>
   suggest`convert it, and name the new file:  openssl ${opensslArgs} -in ${path} -out ${`${path}.pem`}`
 
-const suggestPkcs12Conversion = (file: TlsFile): Suggestion =>
-  suggestConversion(file, shell`pkcs12 -legacy ${file.key === 'ca' ? '-nokeys' : '-aes256'}`)
+const suggestPkcs12Conversion = (tlsFile: TlsFile): Suggestion =>
+  suggestConversion(tlsFile, shell`pkcs12 -legacy ${tlsFile.key === 'ca' ? '-nokeys' : '-aes256'}`)
 
-const oldCipherError = (file: TlsFile): DcosctlError =>
+const oldCipherError = (tlsFile: TlsFile): DcosctlError =>
   unusableError(
-    file,
+    tlsFile,
     'it is encrypted with an outdated cipher, such as RC2',
-    file.pem === undefined
-      ? suggestPkcs12Conversion(file)
-      : suggestConversion(file, shell`pkey -provider legacy -provider default -aes256`),
+    tlsFile.pemText === undefined
+      ? suggestPkcs12Conversion(tlsFile)
+      : suggestConversion(tlsFile, shell`pkey -provider legacy -provider default -aes256`),
   )
 
 /** Other programs than OpenSSL and Java may write PKCS #12 in BER, which only OpenSSL reads. */
-const damagedError = (file: TlsFile): DcosctlError =>
+const damagedError = (tlsFile: TlsFile): DcosctlError =>
   unusableError(
-    file,
+    tlsFile,
     'it is damaged, or neither PEM nor PKCS #12',
-    prefixSuggestion('if it is whole, ', suggestPkcs12Conversion(file)),
+    prefixSuggestion('if it is whole, ', suggestPkcs12Conversion(tlsFile)),
   )
 
 /** `keytool -exportcert` and Windows write DER unless they are told otherwise. */
@@ -72,32 +72,32 @@ const javaStoreTypes = new Map([
   ['cececece', 'JCEKS'],
 ])
 
-async function readTlsFile(key: TlsFile['key'], path: string): Promise<TlsFile> {
+async function readTlsFile(settingName: TlsFile['key'], path: string): Promise<TlsFile> {
   const bytes = await readSmallFileBytes(expandTilde(path), maxFileBytes).catch((error: unknown) => {
-    throw unusableError({ key, path }, errorMessage(error))
+    throw unusableError({ key: settingName, path }, errorMessage(error))
   })
   const javaStoreType = javaStoreTypes.get(bytes.subarray(0, 4).toString('hex'))
   if (javaStoreType) {
     const convertedPath = `${path.replace(/\.(jks|jceks)$/i, '')}.p12`
     throw unusableError(
-      { key, path },
+      { key: settingName, path },
       `it is a ${javaStoreType} file, and dcosctl reads PEM and PKCS #12`,
       suggest`convert it:  keytool -importkeystore -srckeystore ${path} -srcstoretype ${javaStoreType} -destkeystore ${convertedPath} -deststoretype PKCS12`,
     )
   }
   const { text } = decodeText(bytes)
-  if (text.includes('-----BEGIN ')) return { key, path, bytes, pem: text }
-  if (bytes[0] === 0x30) return { key, path, bytes, pem: convertDerCertificate(bytes) }
-  throw unusableError({ key, path }, 'it is neither PEM nor PKCS #12')
+  if (text.includes('-----BEGIN ')) return { key: settingName, path, bytes, pemText: text }
+  if (bytes[0] === 0x30) return { key: settingName, path, bytes, pemText: convertDerCertificate(bytes) }
+  throw unusableError({ key: settingName, path }, 'it is neither PEM nor PKCS #12')
 }
 
 function listCertificates(file: TlsFile, password: string | undefined): readonly string[] {
-  let certificates: readonly string[]
+  let certificatePems: readonly string[]
   try {
-    certificates =
-      file.pem === undefined
+    certificatePems =
+      file.pemText === undefined
         ? readPkcs12Certificates(file.bytes, password ?? '')
-        : (file.pem.match(/-----BEGIN CERTIFICATE-----[\w\s+/=]*-----END CERTIFICATE-----/g) ?? []).map(pemBlock =>
+        : (file.pemText.match(/-----BEGIN CERTIFICATE-----[\w\s+/=]*-----END CERTIFICATE-----/g) ?? []).map(pemBlock =>
             new X509Certificate(pemBlock).toString(),
           )
   } catch (error) {
@@ -105,27 +105,27 @@ function listCertificates(file: TlsFile, password: string | undefined): readonly
     if (error.reason === 'damaged') throw damagedError(file)
     throw error.reason === 'password' ? passwordError(file) : oldCipherError(file)
   }
-  if (certificates.length > 0) return certificates
-  if (file.pem?.includes('BEGIN PKCS7'))
+  if (certificatePems.length > 0) return certificatePems
+  if (file.pemText?.includes('BEGIN PKCS7'))
     throw unusableError(file, 'it is a PKCS #7 file', suggestConversion(file, shell`pkcs7 -print_certs`))
   // Such a certificate may also say what it is not to be trusted for, which would be lost silently.
-  if (file.pem?.includes('BEGIN TRUSTED CERTIFICATE'))
+  if (file.pemText?.includes('BEGIN TRUSTED CERTIFICATE'))
     throw unusableError(file, "it has OpenSSL's trust settings", suggestConversion(file, shell`x509`))
   throw unusableError(file, 'it has no certificate')
 }
 
 /** Returns the chain, with the certificate of the key first. OpenSSL itself overlooks a key of another type. */
 function listClientChain(certFile: TlsFile, keyFile: TlsFile, passphrase: string): readonly string[] {
-  const certificates = listCertificates(certFile, undefined)
+  const certificatePems = listCertificates(certFile, undefined)
   let privateKey: KeyObject
   try {
-    privateKey = createPrivateKey({ key: keyFile.pem ?? '', passphrase })
+    privateKey = createPrivateKey({ key: keyFile.pemText ?? '', passphrase })
   } catch (error) {
     throw explainKeyFailure(error, keyFile)
   }
-  const clientCert = certificates.find(pem => new X509Certificate(pem).checkPrivateKey(privateKey))
+  const clientCert = certificatePems.find(pem => new X509Certificate(pem).checkPrivateKey(privateKey))
   if (clientCert === undefined) throw unusableError(keyFile, 'its key does not belong to the certificate')
-  return [clientCert, ...certificates.filter(pem => pem !== clientCert)]
+  return [clientCert, ...certificatePems.filter(pem => pem !== clientCert)]
 }
 
 function explainKeyFailure(error: unknown, file: TlsFile): DcosctlError {
@@ -134,22 +134,22 @@ function explainKeyFailure(error: unknown, file: TlsFile): DcosctlError {
   if (hasErrorCode(error, 'ERR_CRYPTO_UNSUPPORTED_OPERATION') || /envelope routines::unsupported/.test(message))
     return oldCipherError(file)
   // Now and then a wrong password gives valid padding, and the error is about what follows.
-  if (file.pem?.includes('ENCRYPTED')) return passwordError(file)
+  if (file.pemText?.includes('ENCRYPTED')) return passwordError(file)
   if (/Unable to load (private key|certificate)/.test(message))
     return unusableError(
       file,
       'it has no private key with a certificate',
       'name the key store here. A trust store is zookeeper.tls.ca, or --tls-ca',
     )
-  if (file.pem === undefined && /not enough data|too long|wrong tag|asn1/i.test(message)) return damagedError(file)
+  if (file.pemText === undefined && /not enough data|too long|wrong tag|asn1/i.test(message)) return damagedError(file)
   return unusableError(file, `its key can't be loaded (${message})`)
 }
 
-const suggestKey = (file: TlsFile): readonly Suggestion[] =>
-  file.pem === undefined
+const suggestKey = (keyFile: TlsFile): readonly Suggestion[] =>
+  keyFile.pemText === undefined
     ? [
         suggest`if it is PKCS #12, name it as the certificate:  zookeeper.tls.cert, or --tls-cert`,
-        prefixSuggestion('if it is a key in DER, ', suggestConversion(file, shell`pkey -inform DER`)),
+        prefixSuggestion('if it is a key in DER, ', suggestConversion(keyFile, shell`pkey -inform DER`)),
       ]
     : [suggest`name the key:  zookeeper.tls.key, or --tls-key`]
 
@@ -167,15 +167,15 @@ async function createContext(settings: ZookeeperTlsSettings, environment: NodeJS
   if (settings.cert === undefined) return createSecureContext(contextOptions)
   const certFile = await readTlsFile('cert', settings.cert)
   const keyFile = settings.key === undefined ? certFile : await readTlsFile('key', settings.key)
-  if (keyFile !== certFile && certFile.pem === undefined)
+  if (keyFile !== certFile && certFile.pemText === undefined)
     throw unusableError(keyFile, `${certFile.path} is a PKCS #12 file, which has its own key`, 'leave it out')
-  if (certFile.pem !== undefined && !keyFile.pem?.includes('PRIVATE KEY-----'))
+  if (certFile.pemText !== undefined && !keyFile.pemText?.includes('PRIVATE KEY-----'))
     throw unusableError(keyFile, 'it has no private key in PEM', ...suggestKey(keyFile))
   const passphrase = (await readPassword('keyPassword', settings.keyPassword)) ?? ''
   const clientCertOptions =
-    keyFile.pem === undefined
+    keyFile.pemText === undefined
       ? { pfx: certFile.bytes }
-      : { cert: listClientChain(certFile, keyFile, passphrase).join(''), key: keyFile.pem }
+      : { cert: listClientChain(certFile, keyFile, passphrase).join(''), key: keyFile.pemText }
   try {
     return createSecureContext({ ...contextOptions, ...clientCertOptions, passphrase })
   } catch (error) {
@@ -190,10 +190,10 @@ const contexts = new WeakMap<ZookeeperTlsSettings, Promise<SecureContext>>()
  * @throws DcosctlError USAGE
  */
 export function loadZookeeperTlsContext(
-  settings: ZookeeperTlsSettings,
+  tlsSettings: ZookeeperTlsSettings,
   environment: NodeJS.ProcessEnv,
 ): Promise<SecureContext> {
-  const pendingContext = contexts.get(settings) ?? createContext(settings, environment)
-  contexts.set(settings, pendingContext)
+  const pendingContext = contexts.get(tlsSettings) ?? createContext(tlsSettings, environment)
+  contexts.set(tlsSettings, pendingContext)
   return pendingContext
 }

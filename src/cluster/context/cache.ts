@@ -8,8 +8,8 @@ export interface ContextWithCache {
 }
 
 /** Returns the value of `key`, and creates it if there is none. */
-export function getOrCreate<K, V>(cache: Map<K, V>, key: K, create: () => V): V {
-  if (!cache.has(key)) cache.set(key, create())
+export function getOrCreate<K, V>(cache: Map<K, V>, key: K, createValue: () => V): V {
+  if (!cache.has(key)) cache.set(key, createValue())
   return cache.get(key) as V
 }
 
@@ -20,9 +20,9 @@ export function oncePerContext<T, C extends ContextWithCache = ContextWithCache>
 }
 
 /** Like `getOrCreate`, but forgets a failure, so that the next caller tries again. */
-export function getOrFetch<K, V>(cache: Map<K, Promise<V>>, key: K, fetch: () => Promise<V>): Promise<V> {
+export function getOrFetch<K, V>(cache: Map<K, Promise<V>>, key: K, fetchValue: () => Promise<V>): Promise<V> {
   return getOrCreate(cache, key, () => {
-    const pendingValue = fetch()
+    const pendingValue = fetchValue()
     pendingValue.catch(() => cache.delete(key))
     return pendingValue
   })

@@ -25,29 +25,29 @@ export function createTunnelledClientPort(
   }
 }
 
-export const createDirectClientPort = (node: NodeName, server: ZookeeperAddress): ZookeeperClientPort => ({
-  port: server.port,
-  hostNames: [server.host],
-  connect: timeoutMs => connectDirectly(node, server, timeoutMs),
+export const createDirectClientPort = (node: NodeName, serverAddress: ZookeeperAddress): ZookeeperClientPort => ({
+  port: serverAddress.port,
+  hostNames: [serverAddress.host],
+  connect: timeoutMs => connectDirectly(node, serverAddress, timeoutMs),
 })
 
-async function connectDirectly(node: NodeName, server: ZookeeperAddress, timeoutMs: number): Promise<Socket> {
-  const socket = connect({ host: server.host, port: server.port, noDelay: true })
+async function connectDirectly(node: NodeName, serverAddress: ZookeeperAddress, timeoutMs: number): Promise<Socket> {
+  const socket = connect({ host: serverAddress.host, port: serverAddress.port, noDelay: true })
   try {
     await once(socket, 'connect', { signal: AbortSignal.timeout(Math.ceil(timeoutMs)) })
     return socket
   } catch (error) {
     socket.on('error', () => {}).destroy()
     // A name with several addresses has an error for each.
-    const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
-    const address = formatZookeeperAddress(server)
+    const connectErrors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
+    const hostAndPort = formatZookeeperAddress(serverAddress)
     if (
-      errors.some(connectError => hasErrorCode(connectError, 'ECONNREFUSED')) &&
-      !errors.some(connectError => hasErrorCode(connectError, 'ETIMEDOUT'))
+      connectErrors.some(connectError => hasErrorCode(connectError, 'ECONNREFUSED')) &&
+      !connectErrors.some(connectError => hasErrorCode(connectError, 'ETIMEDOUT'))
     )
-      throw new PortClosedError(node, { what: `nothing listens on ${address}` })
+      throw new PortClosedError(node, { what: `nothing listens on ${hostAndPort}` })
     throw new NodeUnreachableError(node, {
-      what: `${address} can't be reached: ${describeConnectError(errors[0], timeoutMs)}`,
+      what: `${hostAndPort} can't be reached: ${describeConnectError(connectErrors[0], timeoutMs)}`,
       next: ['check the connection string, and that this host may reach the servers'],
     })
   }

@@ -45,7 +45,7 @@ export interface ClusterContext {
   /** The masters from the cluster file, plus agents that were discovered or named by a plan. */
   readonly nodes: ReadonlyMap<NodeName, ClusterNode>
   /** Adds agents that were discovered. */
-  addAgents(agents: readonly { readonly name: NodeName; readonly address: string }[]): void
+  addAgents(discoveredAgents: readonly { readonly name: NodeName; readonly address: string }[]): void
   /**
    * Opens the backup store.
    * @throws DcosctlError USAGE if the cluster file has no store
@@ -87,7 +87,7 @@ export function getSshTarget(
   { name, address }: Pick<ClusterNode, 'name' | 'address'>,
 ): NodeSshAddress {
   const { host, port, user, jump } = file.masters.find(master => master.name === name) ?? file.nodes[address] ?? {}
-  return { name, address, host: host ?? address, port, user, jump }
+  return { name, address, host: host ?? address, port, user, jumpHosts: jump }
 }
 
 /** The timeout for a small request to one node. */
@@ -96,7 +96,7 @@ const smallRequestLimits = { timeoutMs: 15_000 } as const
 /** The size limit for a response that lists all agents, tasks or apps: 10,000 agents make about 100 MB. */
 export const maxResponseBytes = 256 * 1024 * 1024
 
-const largeRequestLimits = { timeoutMs: 60_000, maxBytes: maxResponseBytes } as const
+const largeRequestLimits = { timeoutMs: 60_000, maxResponseBytes } as const
 
 interface ServiceEndpoint {
   readonly ports: readonly number[]
@@ -144,8 +144,8 @@ export function createNodeServiceHttpClient(
           return await withWaitIndicator(`${label} on`, node, host.http({ ...options, port }))
         } catch (error) {
           if (error instanceof PortClosedError) continue
-          const needsTls = service === 'exhibitor' && isLikelyTlsPortError(error)
-          const tlsResponse = needsTls && (await queryExhibitorOverTls(host, request.path, options.timeoutMs))
+          const mayNeedTls = service === 'exhibitor' && isLikelyTlsPortError(error)
+          const tlsResponse = mayNeedTls && (await queryExhibitorOverTls(host, request.path, options.timeoutMs))
           if (!tlsResponse) throw error
           return tlsResponse
         }
@@ -174,11 +174,11 @@ async function queryExhibitorOverTls(
   path: string,
   timeoutMs: number,
 ): Promise<ServiceResponse | undefined> {
-  const variables = { address: host.address, path, seconds: timeoutMs / 1000 }
+  const scriptVariables = { address: host.address, path, seconds: timeoutMs / 1000 }
   const result = await host.run(exhibitorTlsRequestScript, {
     purpose: 'asking Exhibitor over TLS',
     runAs: 'root',
-    variables,
+    variables: scriptVariables,
     timeoutMs: timeoutMs + 5_000,
   })
   if (result.exit === noClientCertificateExitCode) return undefined

@@ -18,9 +18,9 @@ export type ContextWithSshHosts = Pick<ClusterContext, 'file' | 'hosts'>
 
 /** The parts of the context that logins read and fill. */
 interface LoginRecords extends Pick<ClusterContext, 'changingMembers'> {
-  readonly atLogin: Map<NodeName, NodeStatusAtLogin>
+  readonly statusAtLogin: Map<NodeName, NodeStatusAtLogin>
   readonly setupAtLogin: Map<NodeName, ZookeeperSetup>
-  readonly mayBeEmpty: ReadonlySet<NodeName>
+  readonly acceptedEmptyNodes: ReadonlySet<NodeName>
   readonly temporaryClusterIds?: ReadonlySet<string>
 }
 

@@ -35,8 +35,8 @@ export const connectionStringAdapter: ClusterKindAdapter = {
   async suggestZookeeperFix({ file }, absentMembers, isMemberWaiting) {
     if (absentMembers.length === 0)
       return 'name the servers of one ensemble alone in the connection string, and check their zoo.cfg'
-    const waitingFlags = await Promise.all(absentMembers.map(isMemberWaiting))
-    const downMembers = absentMembers.filter((_, index) => !waitingFlags[index])
+    const isWaitingByIndex = await Promise.all(absentMembers.map(isMemberWaiting))
+    const downMembers = absentMembers.filter((_, index) => !isWaitingByIndex[index])
     const mayNeedTls = !file.zookeeper.tls && downMembers.length === file.masters.length
     return downMembers.length === 0
       ? 'ZooKeeper runs; make sure that most of its servers do, and that they reach each other'

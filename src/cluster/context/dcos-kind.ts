@@ -30,13 +30,13 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   listMastersWithShell: listMasterNames,
   logIn: ({ hosts }, node) => hosts.host(node),
   getClientPort: (ctx, node) => createTunnelledClientPort(ctx, node, dcosZookeeperServerSettings),
-  getLogins: (file, nodes, { atLogin, mayBeEmpty, temporaryClusterIds }) => ({
+  getLogins: (file, nodes, { statusAtLogin, acceptedEmptyNodes, temporaryClusterIds }) => ({
     nodes: nodes.map(node => getSshTarget(file, node)),
     async afterLogin(host) {
       const node = nodes.find(({ name }) => name === host.name)
-      const status =
-        node && (await verifyNodeIdentity(host, file, node, mayBeEmpty.has(node.name), temporaryClusterIds))
-      if (status) atLogin.set(host.name, { status, timeMs: performance.now() })
+      const nodeStatus =
+        node && (await verifyNodeIdentity(host, file, node, acceptedEmptyNodes.has(node.name), temporaryClusterIds))
+      if (nodeStatus) statusAtLogin.set(host.name, { status: nodeStatus, timeMs: performance.now() })
     },
   }),
   getExpectedClusterId: ({ file }) => file.cluster.id,
@@ -56,8 +56,8 @@ export const dcosClusterAdapter: ClusterKindAdapter = {
   async suggestZookeeperFix(ctx, absentMembers, isMemberWaiting) {
     const absentServers = await Promise.all(
       absentMembers.map(async node => {
-        const [hostFix, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isMemberWaiting(node)])
-        return { node, hostFix, waits }
+        const [hostFixSuggestion, waits] = await Promise.all([suggestDiskOrClockFix(ctx, node), isMemberWaiting(node)])
+        return { node, hostFix: hostFixSuggestion, waits }
       }),
     )
     const downServer = absentServers.find(({ waits }) => !waits)
@@ -79,9 +79,9 @@ export class EmptyMasterError extends NodeUnreachableError {}
 /** The machine has the node's address and role, but the id of another cluster, such as a newly installed one. */
 export class OtherClusterIdError extends DcosctlError {
   readonly clusterId: string
-  constructor(clusterId: string, details: ErrorDetails) {
+  constructor(foundClusterId: string, details: ErrorDetails) {
     super('REFUSED', details)
-    this.clusterId = clusterId
+    this.clusterId = foundClusterId
   }
 }
 
@@ -124,9 +124,9 @@ export async function verifyNodeIdentity(
       ...details,
       next: [...details.next, ...(node.role === 'master' ? [recoverSuggestion] : [])],
     })
-  const reinstallHint = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
-  const suggestions = [reinstallHint, ...details.next]
+  const suggestion = suggest`if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
+  const suggestions = [suggestion, ...details.next]
   if (node.role !== 'master') throw new MachineLacksRoleOrClusterIdError(node.name, { ...details, next: suggestions })
   const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${problems.join('; ')}`
-  throw new EmptyMasterError(node.name, { ...details, what, next: [reinstallHint, recoverSuggestion, ...details.next] })
+  throw new EmptyMasterError(node.name, { ...details, what, next: [suggestion, recoverSuggestion, ...details.next] })
 }

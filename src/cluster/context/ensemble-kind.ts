@@ -48,14 +48,14 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
   },
   getLogins(file, nodes, loginRecords) {
     const { members = [], ssh } = file
-    const inspectAs = ssh.sudoPassword ? 'login' : 'root'
+    const inspectionRunAs = ssh.sudoPassword ? 'login' : 'root'
     const getMember = ({ name }: { readonly name: NodeName }) => getEnsembleMember({ file, ...loginRecords }, name)
     return {
       nodes: nodes.map(node => getSshTarget({ ...file, masters: [getMember(node)] }, node)),
       async afterLogin(host) {
         const memberSetup = loginRecords.changingMembers?.has(host.name)
-          ? await verifyAddressOfChangingMember(host, getMember(host), inspectAs)
-          : await verifyMemberIdentity(host, getMember(host), members, inspectAs)
+          ? await verifyAddressOfChangingMember(host, getMember(host), inspectionRunAs)
+          : await verifyMemberIdentity(host, getMember(host), members, inspectionRunAs)
         if (memberSetup) loginRecords.setupAtLogin.set(host.name, memberSetup)
       },
     }
@@ -80,8 +80,8 @@ export const zookeeperEnsembleAdapter: ClusterKindAdapter = {
     return shell`dcosctl node logs ${nodes.length > 0 ? nodes : '--members'} --unit ${zookeeperEnsembleAdapter.getZookeeperServer(ctx, first).unit}`
   },
   async suggestZookeeperFix(ctx, absentMembers, isMemberWaiting) {
-    const waitingFlags = await Promise.all(absentMembers.map(isMemberWaiting))
-    const downMember = absentMembers.find((_, index) => !waitingFlags[index])
+    const isWaitingByIndex = await Promise.all(absentMembers.map(isMemberWaiting))
+    const downMember = absentMembers.find((_, index) => !isWaitingByIndex[index])
     return downMember === undefined
       ? 'ZooKeeper runs; make sure that the members reach each other on the ports of their server lines'
       : suggestMemberFix(getEnsembleMember(ctx, downMember))

@@ -10,21 +10,21 @@ import { getRunsFolder } from '../../engine/runs.ts'
 export type StateFolderEnvironment = Parameters<typeof getRunsFolder>[0]
 
 export class MeasurementHistoryFile<T extends { /** The time of the sample, in ISO 8601. */ readonly at: string }> {
-  readonly #name: string
-  readonly #format: z.ZodType<T>
-  readonly #maxBytes: number
+  readonly #fileName: string
+  readonly #sampleSchema: z.ZodType<T>
+  readonly #maxFileBytes: number
 
   /** `maxBytes` limits the size of the file. */
   constructor(fileName: string, sampleSchema: z.ZodType<T>, maxBytes: number) {
-    this.#name = fileName
-    this.#format = sampleSchema
-    this.#maxBytes = maxBytes
+    this.#fileName = fileName
+    this.#sampleSchema = sampleSchema
+    this.#maxFileBytes = maxBytes
   }
 
   /** Returns the samples, oldest first, skipping unreadable lines. The list is empty if nothing was ever recorded. */
   async read(environment: StateFolderEnvironment, clusterName: string): Promise<readonly T[]> {
-    const lines = await this.#lines(this.#path(environment, clusterName))
-    return lines.flatMap(line => this.#parse(line)).toSorted((a, b) => a.at.localeCompare(b.at))
+    const sampleLines = await this.#lines(this.#path(environment, clusterName))
+    return sampleLines.flatMap(line => this.#parse(line)).toSorted((a, b) => a.at.localeCompare(b.at))
   }
 
   /**
@@ -32,30 +32,30 @@ export class MeasurementHistoryFile<T extends { /** The time of the sample, in I
    * @throws ZodError if the sample does not match the schema
    */
   async record(environment: StateFolderEnvironment, clusterName: string, measurement: T): Promise<void> {
-    const path = this.#path(environment, clusterName)
-    const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(measurement))]
-    let totalBytes = lines.reduce((bytesSoFar, line) => bytesSoFar + Buffer.byteLength(line) + 1, 0)
-    const firstKeptIndex = lines.findIndex(line => {
-      if (totalBytes <= this.#maxBytes) return true
+    const historyPath = this.#path(environment, clusterName)
+    const sampleLines = [...(await this.#lines(historyPath)), JSON.stringify(this.#sampleSchema.parse(measurement))]
+    let totalBytes = sampleLines.reduce((bytesSoFar, line) => bytesSoFar + Buffer.byteLength(line) + 1, 0)
+    const firstKeptIndex = sampleLines.findIndex(line => {
+      if (totalBytes <= this.#maxFileBytes) return true
       totalBytes -= Buffer.byteLength(line) + 1
       return false
     })
-    await mkdir(dirname(path), { recursive: true, mode: 0o700 })
-    await writeFileAtomically(path, `${lines.slice(firstKeptIndex).join('\n')}\n`, 0o600)
+    await mkdir(dirname(historyPath), { recursive: true, mode: 0o700 })
+    await writeFileAtomically(historyPath, `${sampleLines.slice(firstKeptIndex).join('\n')}\n`, 0o600)
   }
 
   #path(environment: StateFolderEnvironment, clusterName: string): string {
-    return join(dirname(getRunsFolder(environment, clusterName)), this.#name)
+    return join(dirname(getRunsFolder(environment, clusterName)), this.#fileName)
   }
 
   async #lines(path: string): Promise<readonly string[]> {
-    const text = (await ignoreMissing(readSmallFile(path, 2 * this.#maxBytes))) ?? ''
-    return text.split('\n').filter(line => line !== '')
+    const fileText = (await ignoreMissing(readSmallFile(path, 2 * this.#maxFileBytes))) ?? ''
+    return fileText.split('\n').filter(line => line !== '')
   }
 
   #parse(line: string): readonly T[] {
     try {
-      return [this.#format.parse(JSON.parse(line))]
+      return [this.#sampleSchema.parse(JSON.parse(line))]
     } catch {
       return []
     }

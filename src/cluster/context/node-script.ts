@@ -55,8 +55,8 @@ export async function probeNodeScriptState(
 ): Promise<NodeStepState | ({ readonly state: 'unclear' } & Exclude<StepProbeResult, string>)> {
   const host = await ctx.hosts.host(node)
   const stepName = getNodeStepName(ctx, node, stepContext)
-  const { step, other } = await getStepStateAndOtherRunningStep(host, stepName)
-  return other ? { state: 'unclear', ...describeConflictingStep(node, stepName, other) } : step
+  const { step, otherRunningStep } = await getStepStateAndOtherRunningStep(host, stepName)
+  return otherRunningStep ? { state: 'unclear', ...describeConflictingStep(node, stepName, otherRunningStep) } : step
 }
 
 /**
@@ -103,13 +103,13 @@ export async function runOrReattachNodeScript(
         ? 'the script is running'
         : `the script ${step.state === 'running' ? 'is still running' : 'has ended meanwhile'}`,
     )
-    const unreachable = (lossReason: string) =>
+    const onUnreachable = (lossReason: string) =>
       log(
         `lost the connection to ${node}; its script may still run. Trying for ${formatRoughDuration(giveUpAfterMs / 1000)}: ${lossReason}`,
         'warning',
       )
     const onSilence = watchSilence(ctx, node, label, name, log)
-    return await followNodeStep(getHost, name, { log, signal, unreachable, silent: onSilence, giveUpAfterMs })
+    return await followNodeStep(getHost, name, { onLine: log, signal, onUnreachable, silent: onSilence, giveUpAfterMs })
   } catch (error) {
     if (error instanceof StaleFencingTokenError || error instanceof StepStillRunningError || signal.aborted) throw error
     if (error instanceof AnotherStepRunningError) {
@@ -143,9 +143,9 @@ export async function runNodeScriptOrThrow(
   nodeScript: NodeScript,
   stepContext: StepContext,
 ): Promise<readonly string[]> {
-  const outcome = await runOrReattachNodeScript(ctx, nodeScript, stepContext)
-  if (outcome.state === 'ended' && outcome.exit === 0) return outcome.tail
-  throw new OperationError(`${describeScriptFailure(nodeScript.label, outcome)}.${formatLastScriptOutput(outcome)}`)
+  const endedStep = await runOrReattachNodeScript(ctx, nodeScript, stepContext)
+  if (endedStep.state === 'ended' && endedStep.exit === 0) return endedStep.tail
+  throw new OperationError(`${describeScriptFailure(nodeScript.label, endedStep)}.${formatLastScriptOutput(endedStep)}`)
 }
 
 /** Reports each minute how long the script has been silent, and gives up at the limit. A resume restarts the wait. */
@@ -156,11 +156,11 @@ function watchSilence(
   stepName: StepName,
   log: StepContext['log'],
 ) {
-  const limitSeconds = durationToSeconds(file.patience.silence)
+  const maxSilentSeconds = durationToSeconds(file.patience.silence)
   let reportedMinutes = 0
   return (silentSeconds: number, followedSeconds: number): void => {
     const silenceText = `has printed nothing for ${formatRoughDuration(silentSeconds)}`
-    if (followedSeconds >= limitSeconds) {
+    if (followedSeconds >= maxSilentSeconds) {
       const suggestions = suggestForRunningStep({ ...stepName, node })
       throw new StepStillRunningError(`the ${label} on ${node} ${silenceText}. dcosctl has not ended it`, suggestions)
     }
@@ -184,10 +184,10 @@ const describeConflictingStep = (node: NodeName, ownStep: StepName, otherStep: R
 })
 
 /** Describes how a failed script ended. */
-export function describeScriptFailure(label: string, outcome: EndedStep): string {
+export function describeScriptFailure(scriptLabel: string, endedStep: EndedStep): string {
   const endingText =
-    outcome.state === 'ended' ? `ended with exit ${outcome.exit}` : `did not end normally (${outcome.state})`
-  return `the ${label} ${endingText}`
+    endedStep.state === 'ended' ? `ended with exit ${endedStep.exit}` : `did not end normally (${endedStep.state})`
+  return `the ${scriptLabel} ${endingText}`
 }
 
 export const formatLastScriptOutput = ({ tail }: EndedStep): string =>

@@ -19,12 +19,12 @@ import { getClusterKindAdapter } from './kind.ts'
 import { openAccountSigningKeys, openStore } from './open-store.ts'
 
 /** Creates the context without connecting. Each node is connected when it is first needed. */
-export function createClusterContext(file: ClusterFile, environment: NodeJS.ProcessEnv): ClusterContext {
+export function createClusterContext(clusterFile: ClusterFile, environment: NodeJS.ProcessEnv): ClusterContext {
   const nodes = new Map<NodeName, ClusterNode>()
   const poolsByNode = new Map<NodeName, HostPool>()
-  const atLogin = new Map<NodeName, NodeStatusAtLogin>()
+  const statusAtLogin = new Map<NodeName, NodeStatusAtLogin>()
   const setupAtLogin = new Map<NodeName, ZookeeperSetup>()
-  const mayBeEmpty = new Set<NodeName>()
+  const acceptedEmptyNodes = new Set<NodeName>()
   const temporaryClusterIds = new Set<string>()
   const changingMembers = new Map<NodeName, EnsembleMember>()
   const addNodes = (nodesToAdd: readonly ClusterNode[]) => {
@@ -32,24 +32,24 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
     const newNodes = nodesToAdd.filter(({ name }) => !nodes.has(name))
     for (const node of newNodes) nodes.set(node.name, node)
     if (newNodes.length === 0) return
-    const loginRecords = { atLogin, setupAtLogin, mayBeEmpty, temporaryClusterIds, changingMembers }
-    const loginOptions = getClusterKindAdapter({ file }).getLogins(file, newNodes, loginRecords)
+    const loginRecords = { statusAtLogin, setupAtLogin, acceptedEmptyNodes, temporaryClusterIds, changingMembers }
+    const loginOptions = getClusterKindAdapter({ file: clusterFile }).getLogins(clusterFile, newNodes, loginRecords)
     if (!loginOptions) return
-    const hostPool = createHostPool({ ...loginOptions, ...getLoginOptions(file, environment) })
+    const hostPool = createHostPool({ ...loginOptions, ...getLoginOptions(clusterFile, environment) })
     for (const { name } of newNodes) poolsByNode.set(name, hostPool)
   }
-  addNodes(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
-  if (file.bootstrap) {
-    const { host, port, user, jump } = file.bootstrap
-    const bootstrapTarget = { name: bootstrapHostName, address: host, host, port, user, jump }
-    poolsByNode.set(bootstrapHostName, openOtherHost(file, bootstrapTarget, environment))
+  addNodes(clusterFile.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
+  if (clusterFile.bootstrap) {
+    const { host, port, user, jump } = clusterFile.bootstrap
+    const bootstrapTarget = { name: bootstrapHostName, address: host, host, port, user, jumpHosts: jump }
+    poolsByNode.set(bootstrapHostName, openOtherHost(clusterFile, bootstrapTarget, environment))
   }
   return {
-    file,
+    file: clusterFile,
     nodes,
-    atLogin,
+    atLogin: statusAtLogin,
     setupAtLogin,
-    mayBeEmpty,
+    mayBeEmpty: acceptedEmptyNodes,
     temporaryClusterIds,
     changingMembers,
     setChangingMember(member) {
@@ -62,15 +62,15 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
       host(nodeName, rootScriptCount) {
         const hostPool = poolsByNode.get(nodeName)
         if (hostPool) return withWaitIndicator('the login to', nodeName, hostPool.host(nodeName, rootScriptCount))
-        if (nodes.has(nodeName)) return Promise.reject(shellRequiredError(file.cluster.name, 'This'))
-        throw refusedError(`There is no node ${nodeName} in ${file.cluster.name}.`)
+        if (nodes.has(nodeName)) return Promise.reject(shellRequiredError(clusterFile.cluster.name, 'This'))
+        throw refusedError(`There is no node ${nodeName} in ${clusterFile.cluster.name}.`)
       },
       close: async () => void (await Promise.all([...new Set(poolsByNode.values())].map(hostPool => hostPool.close()))),
     },
     addAgents: agents => addNodes(agents.map(({ name, address }) => ({ name, address, role: 'agent' }))),
-    store: () => openStore(file),
-    stateFolder: dirname(getRunsFolder(environment, file.cluster.name)),
-    signing: openAccountSigningKeys(file, environment),
+    store: () => openStore(clusterFile),
+    stateFolder: dirname(getRunsFolder(environment, clusterFile.cluster.name)),
+    signing: openAccountSigningKeys(clusterFile, environment),
     async close() {
       await this.hosts.close()
     },
@@ -81,10 +81,10 @@ export function createClusterContext(file: ClusterFile, environment: NodeJS.Proc
  * Rejects two nodes with the same name, because a step could then reach the wrong one.
  * @throws DcosctlError REFUSED
  */
-function refuseDuplicateName(name: NodeName, address: string, known: string): void {
-  if (address === known) return
+function refuseDuplicateName(nodeName: NodeName, address: string, knownAddress: string): void {
+  if (address === knownAddress) return
   throw refusedError(
-    `Two nodes are called ${name}: ${known} and ${address}.`,
+    `Two nodes are called ${nodeName}: ${knownAddress} and ${address}.`,
     suggest`give one of them another name in the cluster file:  nodes: { ${address}: { name: … } }`,
   )
 }
@@ -106,9 +106,9 @@ function getLoginOptions(
  * Creates the SSH connection pool for a host that is no node, such as the bootstrap host. It has no role or cluster id
  * to check: only its host key identifies it.
  */
-export function openOtherHost(file: ClusterFile, target: NodeSshAddress, environment: NodeJS.ProcessEnv): HostPool {
+export function openOtherHost(file: ClusterFile, sshAddress: NodeSshAddress, environment: NodeJS.ProcessEnv): HostPool {
   return createHostPool({
-    nodes: [target],
+    nodes: [sshAddress],
     ...getLoginOptions(file, environment),
     afterLogin: async () => {},
   })

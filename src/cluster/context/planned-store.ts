@@ -5,14 +5,14 @@ import type { Store } from '../../store/store.ts'
 import type { ClusterContext } from './cluster-context.ts'
 import { getContextForStore, listCopyStoreNames } from './stores.ts'
 
-export async function openStoreNamedInPlan(ctx: ClusterContext, plannedLocation: string): Promise<Store> {
+export async function openStoreNamedInPlan(ctx: ClusterContext, plannedStoreLocation: string): Promise<Store> {
   const currentStore = await ctx.store()
-  if (currentStore.where === plannedLocation) return currentStore
+  if (currentStore.where === plannedStoreLocation) return currentStore
   for (const copyStoreName of listCopyStoreNames(ctx)) {
     const copyStore = await getContextForStore(ctx, copyStoreName).store()
-    if (copyStore.where === plannedLocation) return copyStore
+    if (copyStore.where === plannedStoreLocation) return copyStore
   }
-  throw new OperationError(`the plan says ${plannedLocation}, the cluster file now says ${currentStore.where}`)
+  throw new OperationError(`the plan says ${plannedStoreLocation}, the cluster file now says ${currentStore.where}`)
 }
 
 export const backupReplacedSincePlanningError = (backupName: string): Error =>

@@ -13,13 +13,13 @@ import { createClusterContext, openOtherHost } from './open.ts'
 export async function withSeparateSshConnection<T>(
   ctx: ClusterContext,
   nodeName: NodeName,
-  work: (host: Host) => Promise<T>,
+  useHost: (host: Host) => Promise<T>,
 ): Promise<T> {
   const separateCtx = createClusterContext(ctx.file, process.env)
   const clusterNode = ctx.nodes.get(nodeName)
   if (clusterNode?.role === 'agent') separateCtx.addAgents([clusterNode])
   try {
-    return await work(await separateCtx.hosts.host(nodeName))
+    return await useHost(await separateCtx.hosts.host(nodeName))
   } finally {
     await separateCtx.close()
   }
@@ -32,7 +32,7 @@ export async function withAnyHost<T>(ctx: ClusterContext, name: string, work: (h
   if (master && listMastersWithShell(ctx).includes(master.name)) return work(await ctx.hosts.host(master.name))
   const address = Object.keys(file.nodes).find(nodeAddress => file.nodes[nodeAddress]?.name === name) ?? name
   const { host = address, port, user, jump } = file.nodes[address] ?? {}
-  const hostPool = openOtherHost(file, { name, address, host, port, user, jump }, process.env)
+  const hostPool = openOtherHost(file, { name, address, host, port, user, jumpHosts: jump }, process.env)
   try {
     return await work(await hostPool.host(name))
   } catch (error) {

@@ -7,16 +7,16 @@ import { buildSudoExecCommand } from '../dcos/units.ts'
 import { bootstrapHostName } from './cluster-context.ts'
 
 /** Returns two suggestions: how to watch the step until it ends, and how to stop it. */
-export function suggestForRunningStep(step: StepName & { readonly node: NodeName }): readonly Suggestion[] {
-  const { node } = step
-  const { folder, unit } = getStepFoldersAndUnit(step)
+export function suggestForRunningStep(runningStep: StepName & { readonly node: NodeName }): readonly Suggestion[] {
+  const { node } = runningStep
+  const { folder, unit } = getStepFoldersAndUnit(runningStep)
   const toNodeCommand = (command: ShellCommand) =>
     node === bootstrapHostName ? shell`sudo ${command}` : buildSudoExecCommand([node], command)
-  const hostText = node === bootstrapHostName ? ', on the bootstrap host' : ''
-  const damageText = describeDamage(step)
+  const bootstrapHostSuffix = node === bootstrapHostName ? ', on the bootstrap host' : ''
+  const damageText = describeDamage(runningStep)
   return [
-    suggest`wait until it ends; see what it does${hostText}:  ${toNodeCommand(shell`tail ${`${folder}/output`}`)}`,
-    suggest`or end it${hostText}; ${damageText}:  ${toNodeCommand(shell`systemctl stop ${unit}.service`)}`,
+    suggest`wait until it ends; see what it does${bootstrapHostSuffix}:  ${toNodeCommand(shell`tail ${`${folder}/output`}`)}`,
+    suggest`or end it${bootstrapHostSuffix}; ${damageText}:  ${toNodeCommand(shell`systemctl stop ${unit}.service`)}`,
   ]
 }
 

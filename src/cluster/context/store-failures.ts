@@ -32,7 +32,7 @@ export function trackStoreErrors(ctx: ClusterContext): {
       noteError(error)
     }
   }
-  const watchStore = (store: Store): Store => ({
+  const trackStore = (store: Store): Store => ({
     ...store,
     put: (objectKey, objectBody) => store.put(objectKey, objectBody).catch(noteError),
     createExclusive: (objectKey, objectBytes) => store.createExclusive(objectKey, objectBytes).catch(noteError),
@@ -40,10 +40,10 @@ export function trackStoreErrors(ctx: ClusterContext): {
     list: keyPrefix => noting(store.list(keyPrefix)),
     delete: objectKeys => store.delete(objectKeys).catch(noteError),
     async check() {
-      const weaknesses = await store.check().catch(noteError)
+      const missingGuarantees = await store.check().catch(noteError)
       firstError = undefined
-      return weaknesses
+      return missingGuarantees
     },
   })
-  return { trackedCtx: { ...ctx, store: () => ctx.store().then(watchStore, noteError) }, failure: () => firstError }
+  return { trackedCtx: { ...ctx, store: () => ctx.store().then(trackStore, noteError) }, failure: () => firstError }
 }

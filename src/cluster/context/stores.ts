@@ -33,22 +33,22 @@ export const getStoreSettings = ({ file, copy }: Pick<ClusterContext, 'file' | '
  * Returns a context for the same cluster that uses the named store (by default, the current one).
  * @throws DcosctlError USAGE
  */
-export function getContextForStore<W extends BackupStoreContext>(ctx: W, name: string = getStoreName(ctx)): W {
-  if (name === getStoreName(ctx)) return ctx
-  const openMain = ctx.copy?.openMain ?? ctx.store
-  if (name === mainStoreName) return { ...ctx, copy: undefined, store: openMain }
-  assertStoreExists(ctx, name)
-  const store = () => openStore({ store: ctx.file.copies?.[name] }, `copies.${name}`)
-  return { ...ctx, copy: { name, openMain }, store }
+export function getContextForStore<W extends BackupStoreContext>(ctx: W, storeName: string = getStoreName(ctx)): W {
+  if (storeName === getStoreName(ctx)) return ctx
+  const openMainStore = ctx.copy?.openMain ?? ctx.store
+  if (storeName === mainStoreName) return { ...ctx, copy: undefined, store: openMainStore }
+  assertStoreExists(ctx, storeName)
+  const openCopyStore = () => openStore({ store: ctx.file.copies?.[storeName] }, `copies.${storeName}`)
+  return { ...ctx, copy: { name: storeName, openMain: openMainStore }, store: openCopyStore }
 }
 
 /** Returns a context whose only store has another cluster's backups: the one under `restoreFrom`, else the current one. */
 export function getContextForOtherCluster<W extends BackupStoreContext>(ctx: W, clusterName: string): W {
   const { copies: _, restoreFrom = {}, ...fileWithoutCopies } = ctx.file
-  const store = Object.hasOwn(restoreFrom, clusterName)
+  const openOtherStore = Object.hasOwn(restoreFrom, clusterName)
     ? () => openStore({ store: restoreFrom[clusterName] }, `restoreFrom.${clusterName}`)
     : ctx.store
-  return { ...ctx, file: { ...fileWithoutCopies, restoreFrom }, copy: undefined, store }
+  return { ...ctx, file: { ...fileWithoutCopies, restoreFrom }, copy: undefined, store: openOtherStore }
 }
 
 /**
@@ -80,54 +80,54 @@ type WithCopies<Json> = Json & { readonly copies?: readonly ({ readonly name: st
 export async function runInEveryStore<Json extends object>(
   ctx: ClusterContext,
   storeName: string | undefined,
-  work: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
-  { isChanging = false }: { readonly isChanging?: boolean } = {},
+  runInStore: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
+  { changesStores = false }: { readonly changesStores?: boolean } = {},
 ): Promise<CommandReport<WithCopies<Json>>> {
-  if (listCopyStoreNames(ctx).length === 0) return work(getContextForStore(ctx, storeName))
-  const firstAttempt = await attempt(getContextForStore(ctx, storeName), storeName ?? mainStoreName, work)
+  if (listCopyStoreNames(ctx).length === 0) return runInStore(getContextForStore(ctx, storeName))
+  const firstAttempt = await attempt(getContextForStore(ctx, storeName), storeName ?? mainStoreName, runInStore)
   const storeAttempts = [firstAttempt]
   for (const copyStoreName of storeName === undefined ? listCopyStoreNames(ctx) : []) {
     if (storeAttempts.some(({ error }) => error?.code === 'USAGE' || error?.code === 'INTERRUPTED')) break
-    storeAttempts.push(await attempt(getContextForStore(ctx, copyStoreName), copyStoreName, work))
+    storeAttempts.push(await attempt(getContextForStore(ctx, copyStoreName), copyStoreName, runInStore))
   }
-  const combinedError = combineStoreErrors(storeAttempts, isChanging)
+  const combinedError = combineStoreErrors(storeAttempts, changesStores)
   if (!firstAttempt.report) throw combinedError
-  const copies = storeAttempts.slice(1).map(({ name, json }) => ({ name, ...json }))
-  const text = storeAttempts
+  const copyResults = storeAttempts.slice(1).map(({ name, resultJson }) => ({ name, ...resultJson }))
+  const reportText = storeAttempts
     .flatMap(({ name, report }) => (report?.text ? `Store ${name}\n${report.text}` : []))
     .join('\n\n')
-  return { text, json: { ...firstAttempt.report.json, copies }, error: combinedError }
+  return { text: reportText, json: { ...firstAttempt.report.json, copies: copyResults }, error: combinedError }
 }
 
 interface Attempt<Json> {
   readonly name: string
   readonly report?: CommandReport<Json>
-  readonly json: Json | Failure
+  readonly resultJson: Json | Failure
   readonly error: DcosctlError | undefined
 }
 
 async function attempt<Json>(
   ctx: ClusterContext,
-  name: string,
-  work: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
+  storeName: string,
+  runInStore: (ctx: ClusterContext) => Promise<CommandReport<Json>>,
 ): Promise<Attempt<Json>> {
   try {
-    const report = await whileSuggestingStore(toStoreFlag(name), () => work(ctx))
-    return { name, report, json: report.json, error: report.error }
+    const report = await whileSuggestingStore(toStoreFlag(storeName), () => runInStore(ctx))
+    return { name: storeName, report, resultJson: report.json, error: report.error }
   } catch (error) {
     const userFacingError = toUserFacingError(error)
     if (!(userFacingError instanceof DcosctlError)) throw error
-    return { name, json: toErrorJson(userFacingError), error: userFacingError }
+    return { name: storeName, resultJson: toErrorJson(userFacingError), error: userFacingError }
   }
 }
 
-function combineStoreErrors(attempts: readonly Attempt<unknown>[], isChanging: boolean): DcosctlError | undefined {
+function combineStoreErrors(attempts: readonly Attempt<unknown>[], changesStores: boolean): DcosctlError | undefined {
   const failures = attempts.flatMap(({ name, error }) => (error ? { name, error } : []))
   const firstError = failures[0]?.error
   if (!firstError || firstError.code === 'USAGE') return firstError
   const toStoreLines = (storeName: string, message: string) => `Store ${storeName}: ${message}`.split('\n')
   // REFUSED promises that nothing was changed in any store, so use FAILED once work has begun.
-  const hasChangeBegun = isChanging && attempts.some(({ error }) => error?.code !== 'REFUSED')
+  const hasChangeBegun = changesStores && attempts.some(({ error }) => error?.code !== 'REFUSED')
   return new DcosctlError(firstError.code === 'REFUSED' && hasChangeBegun ? 'FAILED' : firstError.code, {
     what: failures.flatMap(({ name, error }) => toStoreLines(name, error.message)),
     state: attempts.flatMap(({ name, error }) => toStoreLines(name, error ? (error.state ?? 'Failed.') : 'Succeeded.')),
@@ -145,11 +145,11 @@ export const suggestInStore = (storeName: string | undefined, suggestion: Sugges
 
 /** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
 export function addTryOtherStoreSuggestions(ctx: ClusterContext, used: string | undefined, error: unknown): unknown {
-  const otherStores = listStoreNames(ctx).filter(storeName => storeName !== (used ?? mainStoreName))
+  const otherStoreNames = listStoreNames(ctx).filter(storeName => storeName !== (used ?? mainStoreName))
   const userFacingError = toUserFacingError(error)
-  if (otherStores.length === 0 || !(userFacingError instanceof DcosctlError)) return error
+  if (otherStoreNames.length === 0 || !(userFacingError instanceof DcosctlError)) return error
   return userFacingError.withSuggestions([
-    ...otherStores.map(storeName => suggest`use another store: add  --store ${storeName}`),
+    ...otherStoreNames.map(storeName => suggest`use another store: add  --store ${storeName}`),
     ...userFacingError.next.map(suggestion => suggestInStore(used, suggestion)),
   ])
 }

@@ -26,18 +26,18 @@ export interface RemoteFile {
  */
 export async function uploadInChunks(
   remoteFiles: readonly RemoteFile[],
-  source: AsyncIterable<Uint8Array>,
+  sourceStream: AsyncIterable<Uint8Array>,
   signal?: AbortSignal | undefined,
 ): Promise<SizeAndDigest> {
-  const { stream, soFar } = createMeasuredStream(source)
-  let offset = 0
+  const { stream, getSizeAndDigest } = createMeasuredStream(sourceStream)
+  let uploadedBytes = 0
   const sendChunk = async (chunk: Buffer) => {
-    await Promise.all(remoteFiles.map(remoteFile => uploadChunk(remoteFile, chunk, offset, signal)))
-    offset += chunk.length
+    await Promise.all(remoteFiles.map(remoteFile => uploadChunk(remoteFile, chunk, uploadedBytes, signal)))
+    uploadedBytes += chunk.length
   }
   for await (const chunk of splitIntoChunks(stream, uploadChunkBytes)) await sendChunk(chunk)
-  if (offset === 0) await sendChunk(Buffer.alloc(0))
-  return soFar()
+  if (uploadedBytes === 0) await sendChunk(Buffer.alloc(0))
+  return getSizeAndDigest()
 }
 
 const appendChunkScript = readScript(import.meta, 'append-chunk.sh')
@@ -45,13 +45,13 @@ const appendChunkScript = readScript(import.meta, 'append-chunk.sh')
 async function uploadChunk(
   { host: getHost, runAs, path }: RemoteFile,
   chunk: Buffer,
-  offset: number,
+  fileOffset: number,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   for (let attemptsLeft = maxAttempts; ; attemptsLeft--) {
     try {
       const host = await getHost()
-      const variables = { path, from: offset, to: offset + chunk.length }
+      const variables = { path, from: fileOffset, to: fileOffset + chunk.length }
       const scriptOptions = { runAs, variables, stdin: chunk, timeoutMs: chunkTimeoutMs, ...(signal ? { signal } : {}) }
       await runScriptOrThrow(host, `writing ${path}`, appendChunkScript, scriptOptions)
       return

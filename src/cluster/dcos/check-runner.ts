@@ -6,7 +6,7 @@ import { readScript } from '../../base/shell/script.ts'
 export const runDcosChecksScript = readScript(import.meta, 'scripts/run-checks.sh')
 
 /** Returns true if the node has DC/OS' own check runner. */
-export const hasDcosCheckRunner = (output: string): boolean => !/^runner=none$/m.test(output)
+export const hasDcosCheckRunner = (scriptOutput: string): boolean => !/^runner=none$/m.test(scriptOutput)
 
 const runnerOutputSchema = z.object({
   error: z.string().optional(),
@@ -23,27 +23,27 @@ const runnerOutputSchema = z.object({
  * Returns a message per failure, or nothing if all checks passed or there are none. The runner may exit with 0 and
  * still print an `error`.
  */
-export function parseFailedDcosChecks(output: string): readonly string[] {
-  if (!hasDcosCheckRunner(output)) return []
+export function parseFailedDcosChecks(scriptOutput: string): readonly string[] {
+  if (!hasDcosCheckRunner(scriptOutput)) return []
   return (['node-poststart', 'cluster'] as const).flatMap(checkKind => {
-    const reportLine = output.split('\n').find(outputLine => outputLine.startsWith(`${checkKind}=`))
+    const reportLine = scriptOutput.split('\n').find(outputLine => outputLine.startsWith(`${checkKind}=`))
     return parseFailures(checkKind, reportLine?.slice(checkKind.length + 1).trim() ?? '')
   })
 }
 
 function parseFailures(checkKind: 'node-poststart' | 'cluster', reportJson: string): readonly string[] {
-  let report: z.output<typeof runnerOutputSchema>
+  let runnerReport: z.output<typeof runnerOutputSchema>
   try {
-    report = runnerOutputSchema.parse(JSON.parse(reportJson))
+    runnerReport = runnerOutputSchema.parse(JSON.parse(reportJson))
   } catch {
     return [`the ${checkKind} checks did not answer: ${JSON.stringify(reportJson.slice(0, 80))}`]
   }
-  if (report.error !== undefined) return [`the ${checkKind} checks were not run: ${report.error}`]
-  const checks = report.checks && !Array.isArray(report.checks) ? report.checks : {}
+  if (runnerReport.error !== undefined) return [`the ${checkKind} checks were not run: ${runnerReport.error}`]
+  const checks = runnerReport.checks && !Array.isArray(runnerReport.checks) ? runnerReport.checks : {}
   const failedChecks = Object.entries(checks).filter(([, check]) => check.status !== 0)
   if (failedChecks.length > 0)
     return failedChecks.map(([checkName, check]) => `check ${checkName} says ${check.status}: ${check.output.trim()}`)
-  if (report.status !== 0) return [`the ${checkKind} checks ended with status ${report.status}`]
+  if (runnerReport.status !== 0) return [`the ${checkKind} checks ended with status ${runnerReport.status}`]
   // Every runner has built-in node checks: if none ran, something is wrong.
   if (checkKind === 'node-poststart' && Object.keys(checks).length === 0) return ['no node-poststart check was run']
   return []
@@ -53,11 +53,11 @@ function parseFailures(checkKind: 'node-poststart' | 'cluster', reportJson: stri
 export function parseDcosCheckResult(
   checkName: string,
   reportJson: string,
-): { readonly passed: boolean; readonly text: string } | undefined {
+): { readonly hasPassed: boolean; readonly text: string } | undefined {
   try {
     const { checks } = runnerOutputSchema.parse(JSON.parse(reportJson))
     const check = checks && !Array.isArray(checks) ? checks[checkName] : undefined
-    return check && check.status <= 2 ? { passed: check.status === 0, text: check.output.trim() } : undefined
+    return check && check.status <= 2 ? { hasPassed: check.status === 0, text: check.output.trim() } : undefined
   } catch {
     return undefined
   }

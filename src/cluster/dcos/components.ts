@@ -17,17 +17,17 @@ export interface OptionalMasterComponents {
  * Parses which of Metronome, IAM and etcd can be backed up on a master.
  * @throws OperationError if the output is incomplete
  */
-export function parseMasterComponents(output: string): OptionalMasterComponents {
-  const isPresent = (name: string): boolean => {
-    const yesOrNo = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
-    if (yesOrNo === undefined) throw new OperationError(`the script that looks what a master has did not say ${name}`)
+export function parseMasterComponents(scriptOutput: string): OptionalMasterComponents {
+  const isPresent = (key: string): boolean => {
+    const yesOrNo = new RegExp(`^${key}=(yes|no)$`, 'm').exec(scriptOutput)?.[1]
+    if (yesOrNo === undefined) throw new OperationError(`the script that looks what a master has did not say ${key}`)
     return yesOrNo === 'yes'
   }
-  const checkCopyable = (component: 'iam' | 'etcd', program: string): true | string => {
+  const checkCopyable = (component: 'iam' | 'etcd', backupProgram: string): true | string => {
     if (isPresent(`${component}-program`)) return true
     return isPresent(`${component}-data`)
-      ? `its data is on the masters, but there is no ${program} to copy it`
-      : `${componentNotInstalledReason} (there is no ${program})`
+      ? `its data is on the masters, but there is no ${backupProgram} to copy it`
+      : `${componentNotInstalledReason} (there is no ${backupProgram})`
   }
   return {
     metronome: isPresent('metronome'),
@@ -39,11 +39,11 @@ export function parseMasterComponents(output: string): OptionalMasterComponents 
 export const inspectGenconfScript = readScript(import.meta, 'scripts/inspect-genconf.sh')
 
 export interface GenconfInfo {
-  readonly isGenconf: boolean
-  readonly serveBytes: number
+  readonly isGenconfFolder: boolean
+  readonly serveFolderBytes: number
 }
 
-export const parseGenconfInfo = (output: string): GenconfInfo => ({
-  isGenconf: /^genconf=yes$/m.test(output),
-  serveBytes: Number(/^serve=(\d+)$/m.exec(output)?.[1] ?? 0),
+export const parseGenconfInfo = (scriptOutput: string): GenconfInfo => ({
+  isGenconfFolder: /^genconf=yes$/m.test(scriptOutput),
+  serveFolderBytes: Number(/^serve=(\d+)$/m.exec(scriptOutput)?.[1] ?? 0),
 })

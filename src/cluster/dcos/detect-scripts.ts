@@ -6,10 +6,10 @@ import type { DcosSettings } from './parse-config-yaml.ts'
 
 export interface GenconfDetectScript {
   /** The path at which the script is installed on nodes. */
-  readonly program: string
+  readonly installedPath: string
   /** The script's path in config.yaml, such as `genconf/ip-detect`. */
-  readonly source: string
-  readonly subject: string
+  readonly genconfPath: string
+  readonly detectedProperty: string
   /**
    * True if DC/OS installs the script only with fault domains enabled. The edition decides that, unless config.yaml
    * does.
@@ -22,14 +22,14 @@ export interface GenconfDetectScript {
  * copy of `detect_ip`, and `detect_ip6` is DC/OS' default.
  */
 const kinds = [
-  { key: 'ip_detect', program: 'detect_ip', defaultSource: 'genconf/ip-detect', decides: 'the address' },
-  { key: 'ip_detect_public', program: 'detect_ip_public', defaultSource: '', decides: 'the public address' },
-  { key: 'ip6_detect', program: 'detect_ip6', defaultSource: '', decides: 'the IPv6 address' },
+  { key: 'ip_detect', program: 'detect_ip', defaultSource: 'genconf/ip-detect', detectedProperty: 'the address' },
+  { key: 'ip_detect_public', program: 'detect_ip_public', defaultSource: '', detectedProperty: 'the public address' },
+  { key: 'ip6_detect', program: 'detect_ip6', defaultSource: '', detectedProperty: 'the IPv6 address' },
   {
     key: 'fault_domain_detect',
     program: 'detect_fault_domain',
     defaultSource: 'genconf/fault-domain-detect',
-    decides: 'the region and zone',
+    detectedProperty: 'the region and zone',
   },
 ]
 
@@ -38,16 +38,16 @@ const kinds = [
  * it.
  */
 export const listDetectScripts = (settings: DcosSettings): readonly GenconfDetectScript[] =>
-  kinds.flatMap(({ key, program, defaultSource, decides }) => {
+  kinds.flatMap(({ key, program, defaultSource, detectedProperty }) => {
     const sourcePath = String(settings.get(`${key}_filename`) ?? defaultSource)
     if (sourcePath === '' || settings.has(`${key}_contents`)) return []
     // The installer runs in `/` of its container, with genconf mounted there.
     const relativePath = posix.resolve('/', sourcePath).slice(1)
     return [
       {
-        program: `/opt/mesosphere/bin/${program}`,
-        source: relativePath,
-        subject: decides,
+        installedPath: `/opt/mesosphere/bin/${program}`,
+        genconfPath: relativePath,
+        detectedProperty,
         isOptional: key === 'fault_domain_detect',
       },
     ]

@@ -16,14 +16,14 @@ const minFreeGb = 5
 /** Returns the problems that would make the upgrade of this node fail. */
 export function findHostUpgradeBlockers(
   host: HostFacts,
-  requirements: { readonly version: string; readonly ipv6: boolean; readonly checksSpace: boolean },
+  requirements: { readonly version: string; readonly ipv6: boolean; readonly needsFreeSpace: boolean },
 ): readonly string[] {
   const isFull = host.disks.some(({ folder, freeKib }) => folder === '/opt/mesosphere' && freeKib < minFreeGb * 2 ** 20)
   return omitFalse(
     ...listMissingHostRequirements(host, requirements.version),
     requirements.ipv6 && host.hasIpv6 === false && 'IPv6 is off in the kernel, but not in config.yaml (enable_ipv6)',
-    requirements.checksSpace && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
-    host.dockerAnswers === false && 'Docker does not answer',
+    requirements.needsFreeSpace && isFull && `less than ${minFreeGb} GB free in /opt/mesosphere`,
+    host.isDockerResponsive === false && 'Docker does not answer',
   )
 }
 
@@ -32,7 +32,7 @@ export function findHostUpgradeBlockers(
  * trouble.
  */
 export function findHostUpgradeWarnings(
-  { os = 'an unknown Linux', docker, kernel = '' }: HostFacts,
+  { osReleaseId = 'an unknown Linux', docker, kernel = '' }: HostFacts,
   targetVersion: string,
 ): readonly string[] {
   const testedSystems = [
@@ -44,17 +44,17 @@ export function findHostUpgradeWarnings(
   // These EL7 kernels can leak memory with Docker (Red Hat's bug 1507149, RHSA-2019:3055).
   const leaks = kernel.includes('.el7') && !isAtLeastVersion(kernel.replace(/\.el7.*/, ''), '3.10.0-1062.4.1')
   return omitFalse(
-    !testedSystems.includes(os) && `the support matrix of DC/OS does not list ${os} for this version`,
+    !testedSystems.includes(osReleaseId) && `the support matrix of DC/OS does not list ${osReleaseId} for this version`,
     docker === undefined && 'Docker was not found',
     (docker && isAtLeastVersion(targetVersion, '1.13') && findUnsupportedDocker(docker, targetVersion)) || false,
     leaks && isAtLeastVersion(docker ?? '0', '17.06') && `kernel ${kernel} can leak memory with Docker 17.06 and newer`,
   )
 }
 
-export function findUnsupportedDocker(docker: string, dcosVersion: string): string | undefined {
+export function findUnsupportedDocker(version: string, dcosVersion: string): string | undefined {
   if (!isAtLeastVersion(dcosVersion, '1.13'))
-    return isAtLeastVersion(docker, '20.0') ? `the support matrix of DC/OS ends before Docker ${docker}` : undefined
-  return !/^(18\.0[69]|19\.03)\./.test(docker)
-    ? `the support matrix of DC/OS lists Docker 18.06 to 19.03, not ${docker}`
+    return isAtLeastVersion(version, '20.0') ? `the support matrix of DC/OS ends before Docker ${version}` : undefined
+  return !/^(18\.0[69]|19\.03)\./.test(version)
+    ? `the support matrix of DC/OS lists Docker 18.06 to 19.03, not ${version}`
     : undefined
 }

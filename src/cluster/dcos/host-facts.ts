@@ -35,7 +35,7 @@ const unitStarted = 'MESSAGE_ID=39f53479d3a045ac8e11786248231fbf'
 
 interface Disk {
   readonly folder: string
-  readonly kib: number
+  readonly totalKib: number
   readonly freeKib: number
   /** The mount point of the folder's file system. */
   readonly mount: string
@@ -51,15 +51,15 @@ interface UnitStarts {
 
 /** Facts about a node's host. A field is undefined if the host could not report it. */
 export interface HostFacts {
-  readonly brokenSwap: string | undefined
-  readonly reboots: readonly ScheduledReboot[]
+  readonly interruptedPackageSwap: string | undefined
+  readonly scheduledReboots: readonly ScheduledReboot[]
   /** The installed DC/OS version. */
   readonly version: string | undefined
   readonly systemd: number | undefined
   /** The clock's sync status, from the kernel and from DC/OS' own check, which also measures the offset. */
   readonly clock: { readonly isInSync: boolean; readonly text: string } | undefined
   /** The `ID` from os-release, such as `centos`. */
-  readonly os: string | undefined
+  readonly osReleaseId: string | undefined
   readonly memoryKib: number | undefined
   /** Memory of ZooKeeper and Mesos that is in swap space. */
   readonly swappedKib: number | undefined
@@ -70,36 +70,36 @@ export interface HostFacts {
   readonly kernel: string | undefined
   readonly hasIpv6: boolean | undefined
   /** True if IPv6 is off in the kernel but on in config.yaml. */
-  readonly lacksIpv6: boolean | undefined
+  readonly lacksNeededIpv6: boolean | undefined
   /** The number of Mesos master starts in the last 10 minutes. */
   readonly mesosStarts: number | undefined
   /** This field and the next four count warnings in the ZooKeeper and kernel journals in the last 24 hours. */
-  readonly slowSyncs: number | undefined
-  readonly tooLarge: number | undefined
-  readonly outOfMemory: number | undefined
-  readonly blocked: number | undefined
-  readonly kernelMemory: number | undefined
+  readonly slowFsyncs: number | undefined
+  readonly lenErrorCount: number | undefined
+  readonly oomKillCount: number | undefined
+  readonly hungTasks: number | undefined
+  readonly kernelAllocFailures: number | undefined
   /** The certificates of the cluster's own certificate authority, which only DC/OS Enterprise has. */
-  readonly authorities: readonly { readonly subject: string; readonly expiresAt: Date }[]
+  readonly caCertificates: readonly { readonly subject: string; readonly expiresAt: Date }[]
   /** Security mode of DC/OS Enterprise; undefined on open DC/OS. */
   readonly mode: string | undefined
   /** True if ZooKeeper uses the default superuser password; undefined if ZooKeeper is not running. */
-  readonly hasUsualPassword: boolean | undefined
+  readonly hasDefaultPassword: boolean | undefined
   /** Programs that install updates by themselves. */
-  readonly updates: readonly string[]
+  readonly autoUpdaters: readonly string[]
   /** Running services that DC/OS requires to be off. */
   readonly unwantedUnits: readonly string[]
   /** The Docker version, or undefined if Docker is not installed. */
   readonly docker: string | undefined
   /** True if the package manager pins the Docker version; undefined if Docker comes with the operating system. */
   readonly isDockerHeld: boolean | undefined
-  readonly dockerAnswers: boolean | undefined
+  readonly isDockerResponsive: boolean | undefined
   /** Folders with secrets that every user of the host can read. */
   readonly readable: readonly string[]
   /** The number of ranges of the IAM database that lack replicas, or why this master can't count them; undefined if there is no such database. */
   readonly iamRanges: number | 'silent' | 'no-majority' | 'no-copies' | undefined
   /** The round-trip time to each other master in milliseconds, by address. */
-  readonly trips: Readonly<Record<string, number>>
+  readonly rttMsByMaster: Readonly<Record<string, number>>
   readonly starts: Readonly<Record<string, UnitStarts>>
 }
 
@@ -107,52 +107,52 @@ export interface HostFacts {
 export function parseHostFacts(output: string): HostFacts {
   const keyValues = parseKeyValues(output)
   const { said, all, value, words } = keyValues
-  const hasValue = (key: string, word: string) => (value(key) === undefined ? undefined : value(key) === word)
+  const hasValue = (key: string, expected: string) => (value(key) === undefined ? undefined : value(key) === expected)
   const readInteger = (key: string) => parseInteger(all.get(key))
   const entriesUnder = (key: string) =>
     said.flatMap(([name, value]) => (name.startsWith(`${key} `) ? [[name.slice(key.length + 1), value] as const] : []))
-  const [slowSyncs, tooLarge] = parseCounts(all.get('zookeeper-journal'))
-  const [outOfMemory, blocked, kernelMemory] = parseCounts(all.get('kernel-journal'))
+  const [slowFsyncs, lenErrorCount] = parseCounts(all.get('zookeeper-journal'))
+  const [oomKillCount, hungTasks, kernelAllocFailures] = parseCounts(all.get('kernel-journal'))
   const iam = value('iam')
   return {
-    brokenSwap: all.get('swap'),
-    reboots: parseScheduledReboots(keyValues),
+    interruptedPackageSwap: all.get('swap'),
+    scheduledReboots: parseScheduledReboots(keyValues),
     version: parseDcosVersionFile(all.get('version')),
     systemd: parseInteger(/\d+/.exec(all.get('systemd') ?? '')?.[0]),
     clock: getClockStatus(hasValue('clock', 'yes'), parseDcosCheckResult('clock_sync', all.get('clock-check') ?? '')),
-    os: value('os'),
+    osReleaseId: value('os'),
     kernel: value('kernel'),
     memoryKib: readInteger('memory'),
     swappedKib: readInteger('swapped'),
     disks: entriesUnder('disk').flatMap(([folder, diskText]) => {
       const [, totalKib, freeKib, mount] = /^(\d+) (\d+) (.+)$/.exec(diskText) ?? []
-      return mount === undefined ? [] : [{ folder, kib: Number(totalKib), freeKib: Number(freeKib), mount }]
+      return mount === undefined ? [] : [{ folder, totalKib: Number(totalKib), freeKib: Number(freeKib), mount }]
     }),
     noexec: words('noexec'),
     hasIpset: value('ipset') !== undefined,
     hasIpv6: hasValue('ipv6', 'on'),
-    lacksIpv6: hasValue('ipv6', 'missing'),
+    lacksNeededIpv6: hasValue('ipv6', 'missing'),
     mesosStarts: readInteger('mesos-starts'),
-    slowSyncs,
-    tooLarge,
-    outOfMemory,
-    blocked,
-    kernelMemory,
-    authorities: parseCertificateBundle(all.get('ca') ?? ''),
+    slowFsyncs,
+    lenErrorCount,
+    oomKillCount,
+    hungTasks,
+    kernelAllocFailures,
+    caCertificates: parseCertificateBundle(all.get('ca') ?? ''),
     mode: value('mode'),
-    hasUsualPassword: hasValue('password', 'usual'),
-    updates: words('updates'),
+    hasDefaultPassword: hasValue('password', 'usual'),
+    autoUpdaters: words('updates'),
     unwantedUnits: words('unwanted'),
     docker: words('docker')[0],
     isDockerHeld: hasValue('docker-held', 'yes'),
-    dockerAnswers: hasValue('docker-answers', 'yes'),
+    isDockerResponsive: hasValue('docker-answers', 'yes'),
     readable: words('readable'),
     iamRanges:
       iam === undefined || iam === 'no-majority' || iam === 'no-copies' ? iam : (parseInteger(iam) ?? 'silent'),
-    trips: Object.fromEntries(
-      entriesUnder('trip').flatMap(([address, value]) => (/^[\d.]+$/.test(value) ? [[address, Number(value)]] : [])),
+    rttMsByMaster: Object.fromEntries(
+      entriesUnder('trip').flatMap(([address, rttMs]) => (/^[\d.]+$/.test(rttMs) ? [[address, Number(rttMs)]] : [])),
     ),
-    starts: Object.fromEntries(entriesUnder('unit').flatMap(([unit, value]) => parseUnitStarts(unit, value))),
+    starts: Object.fromEntries(entriesUnder('unit').flatMap(([unit, properties]) => parseUnitStarts(unit, properties))),
   }
 }
 
@@ -161,7 +161,7 @@ function getClockStatus(
   isSynchronized: boolean | undefined,
   check: ReturnType<typeof parseDcosCheckResult>,
 ): HostFacts['clock'] {
-  const isInSync = check?.passed ?? isSynchronized
+  const isInSync = check?.hasPassed ?? isSynchronized
   return isInSync === undefined ? undefined : { isInSync, text: check?.text || (isInSync ? 'in sync' : 'not in sync') }
 }
 
@@ -179,14 +179,14 @@ const parseInteger = (text: string | undefined): number | undefined =>
 
 function parseUnitStarts(unit: string, propertiesText: string): readonly (readonly [string, UnitStarts])[] {
   if (!watchedUnits.includes(unit)) return []
-  const last = parseInteger(/ExecMainStartTimestampMonotonic=(\d+)/.exec(propertiesText)?.[1])
-  const restarts = parseInteger(/NRestarts=(\d+)/.exec(propertiesText)?.[1])
-  return last ? [[unit, { last, restarts }]] : []
+  const lastStartMicros = parseInteger(/ExecMainStartTimestampMonotonic=(\d+)/.exec(propertiesText)?.[1])
+  const restartCount = parseInteger(/NRestarts=(\d+)/.exec(propertiesText)?.[1])
+  return lastStartMicros ? [[unit, { last: lastStartMicros, restarts: restartCount }]] : []
 }
 
 /** Parses a PEM bundle whose line breaks have become spaces. Skips anything that is not a valid certificate. */
-export function parseCertificateBundle(bundle: string): HostFacts['authorities'] {
-  return [...bundle.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g)].flatMap(([, body]) => {
+export function parseCertificateBundle(pemBundle: string): HostFacts['caCertificates'] {
+  return [...pemBundle.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g)].flatMap(([, body]) => {
     try {
       const { subject, validToDate } = new X509Certificate(Buffer.from(body ?? '', 'base64'))
       return [{ subject: subject.replaceAll('\n', ', '), expiresAt: validToDate }]

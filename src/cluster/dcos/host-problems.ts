@@ -23,15 +23,15 @@ const gibibytes = (kib: number): string => `${(kib / 1024 / 1024).toFixed(1)} GB
  */
 export function findLowDiskSpaceProblem({ disks }: HostFacts, minFreePercent: number): NodeCheckProblem {
   if (disks.length === 0) return notMeasuredWarning('how full its disks are')
-  const full = disks.filter(disk => disk.freeKib * 100 < disk.kib * minFreePercent || isFullForZookeeper(disk))
-  const isCritical = full.some(disk => disk.freeKib * 200 < disk.kib * minFreePercent || isFullForZookeeper(disk))
+  const full = disks.filter(disk => disk.freeKib * 100 < disk.totalKib * minFreePercent || isFullForZookeeper(disk))
+  const isCritical = full.some(disk => disk.freeKib * 200 < disk.totalKib * minFreePercent || isFullForZookeeper(disk))
   const message = [...new Set(full.map(({ mount, freeKib }) => `${gibibytes(freeKib)} free on ${mount}`))].join(' and ')
   if (full.length === 0) return undefined
   return isCritical ? message : { message, severity: 'warning' }
 }
 
-export const findInterruptedPackageSwap = ({ brokenSwap }: HostFacts): NodeCheckProblem =>
-  brokenSwap && `interrupted while packages were replaced (${brokenSwap})`
+export const findInterruptedPackageSwap = ({ interruptedPackageSwap }: HostFacts): NodeCheckProblem =>
+  interruptedPackageSwap && `interrupted while packages were replaced (${interruptedPackageSwap})`
 
 export function findIamReplicationProblem({ iamRanges }: HostFacts): NodeCheckProblem {
   if (iamRanges === 'silent') return notMeasuredWarning('if copies are missing: the database does not answer')

@@ -25,11 +25,11 @@ export const installedDcosFiles: readonly string[] = [dcosVersionFile, expandedC
 const jsonText = <T>(schema: z.ZodType<T>) =>
   z
     .string()
-    .transform((text, context) => {
+    .transform((text, zodContext) => {
       try {
         return JSON.parse(text) as unknown
       } catch {
-        context.addIssue('not JSON')
+        zodContext.addIssue('not JSON')
         return z.NEVER
       }
     })
@@ -73,11 +73,11 @@ export function parseInstalledDcos(textByPath: ReadonlyMap<string, string>): Ins
  * Returns what the operator gave the installer: config.yaml, and the files beside it, such as ip-detect. The installer
  * keeps each of those as a setting NAME_contents (dcos/dcos gen/calc.py).
  */
-export function parseInstalledSettings(facts: ReadonlyMap<string, string>): DcosSettings | undefined {
-  const expandedConfig = jsonText(z.record(z.string(), z.unknown())).safeParse(facts.get(expandedConfigFile)).data ?? {}
+export function parseInstalledSettings(files: ReadonlyMap<string, string>): DcosSettings | undefined {
+  const expandedConfig = jsonText(z.record(z.string(), z.unknown())).safeParse(files.get(expandedConfigFile)).data ?? {}
   const contentsEntries = Object.entries(expandedConfig).filter(([key]) => key.endsWith('_contents'))
   try {
-    return new Map([...contentsEntries, ...parseDcosSettings(Buffer.from(facts.get(configYamlFile) ?? ''))])
+    return new Map([...contentsEntries, ...parseDcosSettings(Buffer.from(files.get(configYamlFile) ?? ''))])
   } catch {
     return undefined
   }

@@ -17,11 +17,11 @@ const readFromPackageScript = 'curl -fsSL --max-time 50 "$1" | tar -xJOf - "./$2
  */
 export async function fetchInstallerSettings(
   host: ScriptRunner,
-  { ids, repository }: InstallerPackages,
+  { ids, repoUrl }: InstallerPackages,
 ): Promise<DcosSettings> {
   const configPackageId = ids.find(packageId => packageId.startsWith('dcos-config--'))
   if (configPackageId === undefined) throw new OperationError('it has no package dcos-config')
-  const packageUrl = `${repository}/packages/dcos-config/${configPackageId}.tar.xz`
+  const packageUrl = `${repoUrl}/packages/dcos-config/${configPackageId}.tar.xz`
   const read = async (path: string) => {
     const args = [packageUrl, path.replace('opt/mesosphere/', '')]
     const options = { purpose: "reading the installer's settings", runAs: 'login', args, timeoutMs: 60_000 } as const
@@ -38,5 +38,5 @@ export async function fetchInstallerSettings(
 export const listUnwantedChanges = (
   backupSettings: DcosSettings,
   installerSettings: DcosSettings,
-  masters: readonly string[],
-): readonly string[] => listChangedSettings(new Map([...backupSettings, ['master_list', masters]]), installerSettings)
+  masterIps: readonly string[],
+): readonly string[] => listChangedSettings(new Map([...backupSettings, ['master_list', masterIps]]), installerSettings)

@@ -13,7 +13,7 @@ export function parseKeyValues(output: string) {
     said: entries,
     all: valueByKey,
     value: (wantedKey: string): string | undefined => valueByKey.get(wantedKey) || undefined,
-    values: (name: string): readonly string[] => entries.flatMap(([key, text]) => (key === name ? [text] : [])),
-    words: (name: string): readonly string[] => (valueByKey.get(name) ?? '').split(/\s+/).filter(word => word !== ''),
+    getValues: (name: string): readonly string[] => entries.flatMap(([key, value]) => (key === name ? [value] : [])),
+    words: (key: string): readonly string[] => (valueByKey.get(key) ?? '').split(/\s+/).filter(word => word !== ''),
   }
 }

@@ -6,21 +6,21 @@ import { serviceZnodePrefix } from './service-name.ts'
 import { dcosUnits } from './units.ts'
 
 const liveZnodeTrees: readonly ZnodeInUseWarning[] = [
-  { path: '/metronome', owner: "Metronome's jobs", first: `systemctl stop ${dcosUnits.metronome} on all masters` },
-  { path: '/cosmos', owner: "Cosmos' repositories", first: 'systemctl stop dcos-cosmos on all masters' },
+  { path: '/metronome', contents: "Metronome's jobs", first: `systemctl stop ${dcosUnits.metronome} on all masters` },
+  { path: '/cosmos', contents: "Cosmos' repositories", first: 'systemctl stop dcos-cosmos on all masters' },
   {
     path: '/cockroach',
-    owner: "CockroachDB's membership; a stale entry keeps a replaced master out",
+    contents: "CockroachDB's membership; a stale entry keeps a replaced master out",
     first: `systemctl stop ${dcosUnits.iamDatabase} on all masters`,
   },
   {
     path: '/etcd',
-    owner: "etcd's membership; a stale entry keeps a replaced master out",
+    contents: "etcd's membership; a stale entry keeps a replaced master out",
     first: 'systemctl stop dcos-etcd on all masters',
   },
   {
     path: '/dcos',
-    owner: "DC/OS' users and secrets",
+    contents: "DC/OS' users and secrets",
     first: 'stop what reads them: dcos-bouncer, dcos-vault, dcos-ca on all masters',
   },
 ]
@@ -30,7 +30,7 @@ const serviceZnodePattern = /^\/dcos-service-([^/]+)/
 
 export interface ZnodeInUseWarning {
   readonly path: ByteString
-  readonly owner: string
+  readonly contents: string
   /** The service that the operator should stop before the restore. */
   readonly first: string
 }
@@ -50,7 +50,7 @@ export function findZnodeInUseWarnings(target: ByteString, below: Iterable<ByteS
     const path = `${serviceZnodePrefix}${serviceName}`
     warnings.push({
       path,
-      owner: `the state of the service ${serviceName}`,
+      contents: `the state of the service ${serviceName}`,
       first: `stop the scheduler of ${serviceName} in Marathon`,
     })
   }

@@ -10,9 +10,9 @@ export interface MemberList {
   readonly addresses: readonly string[]
 }
 
-export async function readMemberLists(tree: Pick<DataTree, 'parentsFirst'>): Promise<readonly MemberList[]> {
+export async function readMemberLists(dataTree: Pick<DataTree, 'parentsFirst'>): Promise<readonly MemberList[]> {
   const lists: MemberList[] = []
-  for await (const batch of tree.parentsFirst())
+  for await (const batch of dataTree.parentsFirst())
     for (const [path, { data }] of batch) if (memberListPaths.includes(path)) lists.push(parseMemberList(path, data))
   return lists
 }
@@ -31,8 +31,8 @@ export function withCurrentMembers(
   memberLists: readonly MemberList[],
   masterAddresses: readonly string[],
 ): ZnodeEdits | undefined {
-  const set = memberLists
+  const setEdits = memberLists
     .filter(({ addresses }) => addresses.some(address => !masterAddresses.includes(address)))
     .map(({ path }) => ({ path, data: JSON.stringify({ nodes: masterAddresses }) }))
-  return set.length === 0 ? edits : { leaveOut: [], keep: [], ...edits, set: [...(edits?.set ?? []), ...set] }
+  return setEdits.length === 0 ? edits : { leaveOut: [], keep: [], ...edits, set: [...(edits?.set ?? []), ...setEdits] }
 }

@@ -128,9 +128,9 @@ export function findIdentityProblems(node: NodeStatus, expected: ExpectedNodeIde
     problems.push(`its ${detectIpFile} prints ${describeBadDetectIpOutput(node.detectIp)}`)
   else if (!hasExpectedAddress)
     problems.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${expected.address}`)
-  const roles = expected.role === 'master' ? ['master'] : ['slave', 'slave_public']
-  const [own, ...otherRoles] = node.roles
-  if (own === undefined ? !expected.mayBeEmpty : otherRoles.length > 0 || !roles.includes(own)) {
+  const allowedRoles = expected.role === 'master' ? ['master'] : ['slave', 'slave_public']
+  const [firstRole, ...otherRoles] = node.roles
+  if (firstRole === undefined ? !expected.mayBeEmpty : otherRoles.length > 0 || !allowedRoles.includes(firstRole)) {
     problems.push(`its DC/OS role is ${node.roles.join(' and ') || 'none'}, not ${expected.role}`)
   }
   const mayLackId = (expected.role === 'agent' || expected.mayBeEmpty) && node.clusterId === undefined
@@ -143,5 +143,5 @@ export function findIdentityProblems(node: NodeStatus, expected: ExpectedNodeIde
 /** True if the node has this version of DC/OS and, if they are given, these packages. */
 export const hasInstalled = (
   { version, packages }: NodeStatus,
-  target: { readonly version: string; readonly packages?: string | undefined },
-): boolean => version === target.version && (target.packages === undefined || packages === target.packages)
+  expected: { readonly version: string; readonly packages?: string | undefined },
+): boolean => version === expected.version && (expected.packages === undefined || packages === expected.packages)

@@ -17,7 +17,7 @@ function readSetupFlag(script: string, name: string): string | undefined {
 export interface InstallerPackages {
   readonly ids: readonly string[]
   /** The URL below which nodes download them. */
-  readonly repository: string
+  readonly repoUrl: string
 }
 
 /**
@@ -31,14 +31,14 @@ export async function listInstallerPackages(
 ): Promise<InstallerPackages> {
   // Use the repository that the node will use (pkgpanda/actions.py), unless it is a file: URL, which only the node can
   // read.
-  const repository = webUrlSchema.safeParse(readSetupFlag(script, 'repository-url')).data ?? url.replace(/\/[^/]*$/, '')
+  const repoUrl = webUrlSchema.safeParse(readSetupFlag(script, 'repository-url')).data ?? url.replace(/\/[^/]*$/, '')
   // Up to 1.10.4, the list itself is in the script.
   const inlineList = readSetupFlag(script, 'cluster-packages.json')
-  if (inlineList !== undefined) return { ids: parseList(inlineList, `the list in ${url}`), repository }
+  if (inlineList !== undefined) return { ids: parseList(inlineList, `the list in ${url}`), repoUrl }
   const packageListId = readSetupFlag(script, 'cluster-package-list')
   if (!packageListId || !/^\w{1,128}$/.test(packageListId)) throw new OperationError(`${url} names no package list`)
-  const listUrl = `${repository}/package_lists/${packageListId}.package_list.json`
-  return { ids: parseList(await download(listUrl), listUrl), repository }
+  const listUrl = `${repoUrl}/package_lists/${packageListId}.package_list.json`
+  return { ids: parseList(await download(listUrl), listUrl), repoUrl }
 }
 
 /** Returns the SHA-256 of the ids of those packages, comparable to `NodeStatus.packages`. */

@@ -25,7 +25,7 @@ export const dcosZookeeperServerSettings: ZookeeperServerSettings = {
   port: 2181,
   dataDir: `${zookeeperDataLocation.root}/snapshot`,
   dataLogDir: zookeeperTransactionsDir,
-  logRoot: zookeeperDataLocation.root,
+  logDataFolder: zookeeperDataLocation.root,
 }
 
 /** The id of this ZooKeeper server (soabase/exhibitor StandardProcessOperations.java). */

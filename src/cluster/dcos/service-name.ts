@@ -17,6 +17,6 @@ const roleSuffix = '-role'
  * roles.
  */
 export function getServiceNameFromRole(role: string): string | undefined {
-  const last = role.slice(role.lastIndexOf('/') + 1)
-  return last.endsWith(roleSuffix) && last !== roleSuffix ? last.slice(0, -roleSuffix.length) : undefined
+  const leafRole = role.slice(role.lastIndexOf('/') + 1)
+  return leafRole.endsWith(roleSuffix) && leafRole !== roleSuffix ? leafRole.slice(0, -roleSuffix.length) : undefined
 }

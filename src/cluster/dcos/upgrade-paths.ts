@@ -46,8 +46,8 @@ export function classifyUpgradePath(from: string, to: string): UpgradePathVerdic
   const parsedFrom = parse(from)
   const b = parse(to)
   if (!parsedFrom || !b) return { path: 'refused', reason: `${parsedFrom ? to : from} is not a DC/OS version` }
-  const defect = from === to ? undefined : badReleases[to]
-  if (defect) return { path: 'refused', reason: `DC/OS ${to} must not be installed: ${defect}` }
+  const releaseDefect = from === to ? undefined : badReleases[to]
+  if (releaseDefect) return { path: 'refused', reason: `DC/OS ${to} must not be installed: ${releaseDefect}` }
   const order = parsedFrom.major - b.major || parsedFrom.minor - b.minor || parsedFrom.patch - b.patch
   if (order > 0) return { path: 'refused', reason: `${from} to ${to} is a downgrade, which DC/OS does not support` }
   // Any patch upgrade is allowed, even one that skips releases: 1.13.8 and 2.0.3 must be skipped.

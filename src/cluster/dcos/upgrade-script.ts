@@ -11,8 +11,8 @@ export interface UpgradeScriptVersions {
 /** Returns the versions that the script upgrades from and to, or undefined if it is not a node upgrade script. */
 export function parseUpgradeScriptVersions(text: string): UpgradeScriptVersions | undefined {
   const match = /Expecting to upgrade DC\/OS from (\S+) to (\S+?)\.(?=["'\s]|$)/m.exec(text)
-  const [, from, to] = match ?? []
-  return from && to ? { from, to } : undefined
+  const [, fromVersion, toVersion] = match ?? []
+  return fromVersion && toVersion ? { from: fromVersion, to: toVersion } : undefined
 }
 
 /**
@@ -60,8 +60,8 @@ export async function fetchScriptDigest(host: ScriptRunner, url: string): Promis
   return output.trim().split(/\s/)[0] ?? ''
 }
 
-async function fetchThrough(host: ScriptRunner, downloadScript: string, url: string): Promise<string> {
-  const result = await host.run(downloadScript, {
+async function fetchThrough(host: ScriptRunner, curlCommand: string, url: string): Promise<string> {
+  const result = await host.run(curlCommand, {
     purpose: 'downloading a script',
     runAs: 'login',
     args: [url],

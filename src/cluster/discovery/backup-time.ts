@@ -10,10 +10,10 @@ import { findNewestBackup } from './newest-backup.ts'
 
 /** The offsets of other clocks from this host's clock. A positive offset means that the other clock is ahead. */
 interface ClockOffsets {
-  readonly mastersMs: number
+  readonly mastersOffsetMs: number
   readonly storeMs: number | undefined
   /** True for an S3 store. A directory may share this host's clock, so it can't confirm that clock. */
-  readonly isBucket: boolean
+  readonly isS3Store: boolean
   /** The offset of the newest good backup's timestamp. */
   readonly newestBackupMs: number | undefined
 }
@@ -21,19 +21,19 @@ interface ClockOffsets {
 /** Clock differences up to this are ignored. It is well below what the ordering of backups tolerates. */
 const maxIgnoredSkewMs = maxClockSkewMs / 3
 
-const clocksAgree = (aMs: number, bMs: number | undefined): boolean =>
-  bMs !== undefined && Math.abs(aMs - bMs) <= maxIgnoredSkewMs
+const clocksAgree = (offsetMs: number, otherOffsetMs: number | undefined): boolean =>
+  otherOffsetMs !== undefined && Math.abs(offsetMs - otherOffsetMs) <= maxIgnoredSkewMs
 
 /**
  * Chooses between this host's clock and the masters' when they differ. The store's clock decides; failing that, the
  * earlier time that keeps backups in order wins. Pure.
  */
-export function chooseClockOffsetMs({ mastersMs, storeMs, isBucket, newestBackupMs }: ClockOffsets): number {
-  if (clocksAgree(mastersMs, storeMs)) return mastersMs
-  if (isBucket && clocksAgree(0, storeMs)) return 0
-  if (newestBackupMs === undefined) return mastersMs
-  const earlierMs = Math.min(0, mastersMs)
-  return earlierMs > newestBackupMs ? earlierMs : Math.max(0, mastersMs)
+export function chooseClockOffsetMs({ mastersOffsetMs, storeMs, isS3Store, newestBackupMs }: ClockOffsets): number {
+  if (clocksAgree(mastersOffsetMs, storeMs)) return mastersOffsetMs
+  if (isS3Store && clocksAgree(0, storeMs)) return 0
+  if (newestBackupMs === undefined) return mastersOffsetMs
+  const earlierOffsetMs = Math.min(0, mastersOffsetMs)
+  return earlierOffsetMs > newestBackupMs ? earlierOffsetMs : Math.max(0, mastersOffsetMs)
 }
 
 /** Returns the correction to add to this host's clock, which is 0 unless the clock is wrong. */
@@ -51,17 +51,17 @@ export async function describeClockSkew(ctx: ClusterContext): Promise<Suggestion
 }
 
 async function findOffsetMs(ctx: ClusterContext): Promise<number> {
-  const mastersMs = await readMastersOffsetMs(ctx)
-  if (mastersMs === undefined || clocksAgree(0, mastersMs)) return 0
+  const mastersOffsetMs = await readMastersOffsetMs(ctx)
+  if (mastersOffsetMs === undefined || clocksAgree(0, mastersOffsetMs)) return 0
   const [storeTime, backupSearch] = await Promise.all([
     ctx.store().then(readStoreClock, () => undefined),
     findNewestBackup(ctx).catch(() => undefined),
   ])
   const toOffsetMs = (time: Date | undefined) => time && time.getTime() - Date.now()
   return chooseClockOffsetMs({
-    mastersMs,
+    mastersOffsetMs,
     storeMs: toOffsetMs(storeTime),
-    isBucket: ctx.file.store !== undefined && 's3' in ctx.file.store,
+    isS3Store: ctx.file.store !== undefined && 's3' in ctx.file.store,
     newestBackupMs: toOffsetMs(backupSearch?.newest?.takenAt),
   })
 }

@@ -13,12 +13,12 @@ import { readAgentsNeedingAttention, updateAgentsNeedingAttention } from './watc
  */
 interface BusyNodeCache {
   /** The step that each node was running when it last answered. */
-  readonly steps: Map<NodeName, RunningStepWithNode>
+  readonly stepByNode: Map<NodeName, RunningStepWithNode>
   /** Nodes that have not answered yet. The value is true if a run is known to have left something there. */
   unanswered?: Map<NodeName, boolean>
 }
 
-const getBusyNodeCache = oncePerContext((): BusyNodeCache => ({ steps: new Map() }))
+const getBusyNodeCache = oncePerContext((): BusyNodeCache => ({ stepByNode: new Map() }))
 
 export interface NodesRunningSteps {
   readonly steps: readonly RunningStepWithNode[]
@@ -39,7 +39,7 @@ export async function findNodesRunningSteps(
   const masters = listMasterNames(ctx)
   const busyNodeCache = getBusyNodeCache(ctx)
   busyNodeCache.unanswered ??= await listNodesToQuery(ctx)
-  const { steps: known, unanswered } = busyNodeCache
+  const { stepByNode: known, unanswered } = busyNodeCache
   for (const node of agentGroups.recheckNodes) unanswered.set(node, true)
   const busyNodes = [...known.keys()]
   const queriedNodes = [...new Set([...unanswered.keys(), ...busyNodes])].filter(
@@ -51,8 +51,8 @@ export async function findNodesRunningSteps(
     unanswered.delete(node)
   }
   for (const step of steps) known.set(step.node, step)
-  const add = steps.flatMap(({ node }) => (masters.includes(node) || busyNodes.includes(node) ? [] : [node]))
-  if (add.length > 0) await updateAgentsNeedingAttention(ctx, { add })
+  const newBusyAgents = steps.flatMap(({ node }) => (masters.includes(node) || busyNodes.includes(node) ? [] : [node]))
+  if (newBusyAgents.length > 0) await updateAgentsNeedingAttention(ctx, { add: newBusyAgents })
   return { steps: [...known.values()], unknown: queriedNodes.filter(node => unanswered.get(node) && !known.has(node)) }
 }
 

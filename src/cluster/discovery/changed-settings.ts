@@ -18,21 +18,21 @@ export function findChangedSettings(ctx: ClusterContext): ChangedSettings | unde
   const { members = [] } = ctx.file
   const changes = members.flatMap(member => {
     const setup = ctx.setupAtLogin?.get(member.name)
-    const difference = setup && describeSettingsDifference(setup, members)
-    return difference === undefined ? [] : [{ member, difference, setup }]
+    const differenceText = setup && describeSettingsDifference(setup, members)
+    return differenceText === undefined ? [] : [{ member, difference: differenceText, setup }]
   })
   const [firstChange] = changes
   if (!firstChange) return undefined
   const summary = [...Map.groupBy(changes, ({ difference }) => difference)]
     .map(([differenceText, group]) => `${formatFullList(group.map(({ member }) => member.name))}: ${differenceText}`)
     .join('; ')
-  const applyHint = suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
+  const applySuggestion = suggest`finish the run that changes the members, or see whether a restart can apply it:  dcosctl node restart --members --plan`
   const renewHint = prefixSuggestion(
     `if the change is meant, ${firstChange.setup?.pendingEdit ? 'finish it by hand, then ' : ''}`,
     suggestRenewingMembers(firstChange.member),
   )
   const undoHint = `or undo the edit of ${firstChange.setup?.config}`
-  if (!firstChange.setup?.pendingEdit) return { summary, suggestions: [applyHint, renewHint, undoHint] }
+  if (!firstChange.setup?.pendingEdit) return { summary, suggestions: [applySuggestion, renewHint, undoHint] }
   return { summary, suggestions: [renewHint, `${undoHint}; \`dcosctl node configure\` can move the data for you`] }
 }
 

@@ -29,7 +29,7 @@ export interface MemberComparisonResult extends MemberComparison {
 }
 
 export interface ZnodeByZnodeComparison extends MemberComparisonResult {
-  readonly ofFiles: TreeComparison
+  readonly fromFiles: TreeComparison
 }
 
 /** How often the members' znode counts are sampled at most. Idle members need only one round. */
@@ -46,34 +46,34 @@ export async function compareMemberZnodeCounts(
   ctx: ZookeeperQueryContext,
   memberNames: readonly NodeName[],
 ): Promise<MemberComparisonResult> {
-  const rounds: ZnodeCountRound[] = []
+  const sampleRounds: ZnodeCountRound[] = []
   const silentMembers: UncomparedMember[] = []
   for (let queriedNames = memberNames; ; ) {
-    const answers = await Promise.all(queriedNames.map(name => sampleCount(ctx, name)))
-    const roundSamples = answers.flatMap(answer => ('reason' in answer ? [] : [answer]))
-    silentMembers.push(...answers.filter(answer => 'reason' in answer))
+    const sampleResults = await Promise.all(queriedNames.map(name => sampleCount(ctx, name)))
+    const roundSamples = sampleResults.flatMap(answer => ('reason' in answer ? [] : [answer]))
+    silentMembers.push(...sampleResults.filter(answer => 'reason' in answer))
     queriedNames = roundSamples.map(({ name }) => name)
-    rounds.push(roundSamples)
-    const servingRounds = rounds.map(samples => samples.filter(({ name }) => queriedNames.includes(name)))
-    const { isSuspicious, ...comparison } = compareZnodeCounts(servingRounds, listZookeeperVoters(ctx))
-    if (comparison.notCompared.length === 0 || rounds.length >= (isSuspicious ? maxRoundsIfSuspicious : maxRounds)) {
+    sampleRounds.push(roundSamples)
+    const servingRounds = sampleRounds.map(samples => samples.filter(({ name }) => queriedNames.includes(name)))
+    const { hasAnyGap, ...comparison } = compareZnodeCounts(servingRounds, listZookeeperVoters(ctx))
+    if (comparison.notCompared.length === 0 || sampleRounds.length >= (hasAnyGap ? maxRoundsIfSuspicious : maxRounds)) {
       const notCompared = [...silentMembers, ...comparison.notCompared]
       const leader = roundSamples.find(({ isLeader }) => isLeader)?.name
-      const shell = listMastersWithShell(ctx).length === 0 && ({ isWithoutShell: true } as const)
-      return rememberDivergedMembers(ctx, { ...comparison, ...shell, notCompared, leader, liveMembers: roundSamples })
+      const noShell = listMastersWithShell(ctx).length === 0 && ({ isWithoutShell: true } as const)
+      return rememberDivergedMembers(ctx, { ...comparison, ...noShell, notCompared, leader, liveMembers: roundSamples })
     }
-    if (isSuspicious) await pause(suspiciousPauseMs)
+    if (hasAnyGap) await pause(suspiciousPauseMs)
   }
 }
 
-async function sampleCount(ctx: ZookeeperQueryContext, name: NodeName): Promise<ZnodeCountSample | UncomparedMember> {
+async function sampleCount(ctx: ZookeeperQueryContext, member: NodeName): Promise<ZnodeCountSample | UncomparedMember> {
   try {
-    const { mode, zxid, znodes, version, takesNoClients } = await fetchZookeeperState(ctx, name)
-    if (takesNoClients) return { name, reason: 'it leads with leaderServes=no, and so does not show its data' }
-    if (znodes === undefined) return { name, reason: 'it does not report its number of znodes' }
-    return { name, zxid, znodes, version, isLeader: isLeaderMode(mode) }
+    const { mode, zxid, znodes, version, takesNoClients } = await fetchZookeeperState(ctx, member)
+    if (takesNoClients) return { name: member, reason: 'it leads with leaderServes=no, and so does not show its data' }
+    if (znodes === undefined) return { name: member, reason: 'it does not report its number of znodes' }
+    return { name: member, zxid, znodes, version, isLeader: isLeaderMode(mode) }
   } catch (error) {
-    return { name, reason: errorMessage(error) }
+    return { name: member, reason: errorMessage(error) }
   }
 }
 
@@ -91,15 +91,15 @@ export async function compareMemberCountsAndDigests(
   const counts = await compareMemberZnodeCounts(ctx, memberNames)
   if (hasDivergedMembers(counts) || counts.liveMembers.length < 2) return counts
   const digestMembers = counts.liveMembers.filter(({ version }) => serverVersionHasTreeDigest(version))
-  const doubts = (await Promise.all(digestMembers.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
-  if (doubts.length === 0) return counts
-  if (counts.isWithoutShell) return { ...counts, notCompared: [...counts.notCompared, ...doubts] }
+  const digestSuspects = (await Promise.all(digestMembers.map(({ name }) => findDigestDoubt(ctx, name)))).flat()
+  if (digestSuspects.length === 0) return counts
+  if (counts.isWithoutShell) return { ...counts, notCompared: [...counts.notCompared, ...digestSuspects] }
   const treeComparison = await addTreeComparison(ctx, counts, AbortSignal.timeout(copyTimeoutMs))
-  const notCompared = treeComparison.notCompared.map(({ name, reason }) => {
-    const doubt = doubts.find(memberDoubt => memberDoubt.name === name)
-    return { name, reason: doubt ? `${doubt.reason}, and ${reason}` : reason }
+  const uncomparedMembers = treeComparison.notCompared.map(({ name, reason }) => {
+    const digestSuspect = digestSuspects.find(candidate => candidate.name === name)
+    return { name, reason: digestSuspect ? `${digestSuspect.reason}, and ${reason}` : reason }
   })
-  return { ...treeComparison, notCompared }
+  return { ...treeComparison, notCompared: uncomparedMembers }
 }
 
 /** Compares each znode if the members' files can be read, and else their counts. */
@@ -129,15 +129,15 @@ async function addTreeComparison(
 ): Promise<ZnodeByZnodeComparison> {
   const { compareMemberTrees } = await import('./member-trees.ts')
   const liveMemberNames = countComparison.liveMembers.map(({ name }) => name)
-  const ofFiles = await compareMemberTrees(ctx, liveMemberNames, signal)
-  if (hasDivergedMembers(countComparison) && (!hasDivergedMembers(ofFiles) || ofFiles.notCompared.length > 0))
-    return { ...countComparison, ofFiles }
+  const fromFiles = await compareMemberTrees(ctx, liveMemberNames, signal)
+  if (hasDivergedMembers(countComparison) && (!hasDivergedMembers(fromFiles) || fromFiles.notCompared.length > 0))
+    return { ...countComparison, fromFiles }
   const silentMembers = countComparison.notCompared.filter(({ name }) => !liveMemberNames.includes(name))
   return rememberDivergedMembers(ctx, {
     ...countComparison,
-    ...ofFiles,
-    ofFiles,
-    notCompared: [...silentMembers, ...ofFiles.notCompared],
+    ...fromFiles,
+    fromFiles,
+    notCompared: [...silentMembers, ...fromFiles.notCompared],
   })
 }
 
@@ -145,20 +145,20 @@ async function addTreeComparison(
  * Looks for signs of a digest mismatch. A source that can't be read is ignored, since `mntr` is refused by default and
  * the files need sudo.
  */
-async function findDigestDoubt(ctx: ZookeeperQueryContext, name: NodeName): Promise<readonly UncomparedMember[]> {
+async function findDigestDoubt(ctx: ZookeeperQueryContext, memberName: NodeName): Promise<readonly UncomparedMember[]> {
   const checkCounters = async () =>
-    Number((await fetchZookeeperMntrCounters(ctx, name)).get('zk_digest_mismatches_count')) > 0
+    Number((await fetchZookeeperMntrCounters(ctx, memberName)).get('zk_digest_mismatches_count')) > 0
       ? 'it reports digest mismatches'
       : undefined
   const checkFiles = async () => {
-    const serverSettings = getZookeeperServerSettings(ctx, name)
+    const serverSettings = getZookeeperServerSettings(ctx, memberName)
     const options = { runAs: serverSettings, variables: getDataFolderVariables(serverSettings), timeoutMs: 15_000 }
-    const host = await ctx.hosts.host(name)
+    const host = await ctx.hosts.host(memberName)
     const output = await runScriptOrThrow(host, 'reading its tree digest', printDataFileHeadsAndTailsScript, options)
     return findSignsOfDivergenceFromLeader(output)
   }
   const settledChecks = await Promise.allSettled([checkCounters(), checkFiles()])
   return settledChecks.flatMap(result =>
-    result.status === 'fulfilled' && result.value !== undefined ? [{ name, reason: result.value }] : [],
+    result.status === 'fulfilled' && result.value !== undefined ? [{ name: memberName, reason: result.value }] : [],
   )
 }

@@ -37,7 +37,7 @@ export async function discoverComponentsToBackUp(
   const rankedMasters = sortLeadersLast([...leadsByNode].map(([name, ledServices]) => ({ name, leads: ledServices })))
   const standbyMaster = rankedMasters[0]?.name ?? ''
   const mesosLeader = rankedMasters.find(master => master.leads.includes('mesos'))?.name ?? standbyMaster
-  const from: { [W in OptionalComponent]?: NodeName } = {}
+  const nodeByComponent: { [W in OptionalComponent]?: NodeName } = {}
   const omissions: ComponentAbsentFromBackup[] = []
   const markAbsent = (componentLabel: string, reason: string) => omissions.push({ what: componentLabel, why: reason })
 
@@ -45,14 +45,14 @@ export async function discoverComponentsToBackUp(
   const { metronome, iam, etcd } = parseMasterComponents(
     await runScriptAsRoot(ctx, mesosLeader, detectOptionalMasterComponentsScript),
   )
-  if (metronome) from.metronome = await findMetronomeNode(ctx, standbyMaster)
+  if (metronome) nodeByComponent.metronome = await findMetronomeNode(ctx, standbyMaster)
   else markAbsent('Metronome jobs', `${componentNotInstalledReason} (there is no ${dcosUnits.metronome}.service)`)
-  if (iam === true) from.iam = standbyMaster
+  if (iam === true) nodeByComponent.iam = standbyMaster
   else markAbsent('IAM database', iam)
   // The documentation says to back up etcd on the leading Mesos master.
-  if (etcd === true) from.etcd = mesosLeader
+  if (etcd === true) nodeByComponent.etcd = mesosLeader
   else markAbsent('etcd', etcd)
-  if (await hasOverlay(ctx, mesosLeader)) from.overlay = mesosLeader
+  if (await hasOverlay(ctx, mesosLeader)) nodeByComponent.overlay = mesosLeader
   else
     markAbsent(
       'overlay state',
@@ -66,14 +66,14 @@ export async function discoverComponentsToBackUp(
     const genconfInfo = parseGenconfInfo(
       await runScriptAsRoot(ctx, bootstrapHostName, inspectGenconfScript, { folder: bootstrap.genconf }),
     )
-    if (!genconfInfo.isGenconf) throw missingGenconfError(bootstrap.genconf)
-    from.genconf = bootstrapHostName
-    if (!bootstrap.serve && genconfInfo.serveBytes > 0) {
-      const serveAbsentReason = `${formatBytes(genconfInfo.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
+    if (!genconfInfo.isGenconfFolder) throw missingGenconfError(bootstrap.genconf)
+    nodeByComponent.genconf = bootstrapHostName
+    if (!bootstrap.serve && genconfInfo.serveFolderBytes > 0) {
+      const serveAbsentReason = `${formatBytes(genconfInfo.serveFolderBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
       markAbsent(genconfServeLabel, serveAbsentReason)
     }
   }
-  return { from, absent: omissions }
+  return { from: nodeByComponent, absent: omissions }
 }
 
 async function runScriptAsRoot(
@@ -98,8 +98,8 @@ async function runScriptAsRoot(
  * there may be a leader by the time of the backup.
  */
 async function findMetronomeNode(ctx: ClusterContext, fallbackNode: NodeName): Promise<NodeName> {
-  const leader = await findMetronomeLeader(ctx).catch(() => undefined)
-  return leader?.node ?? fallbackNode
+  const metronomeLeader = await findMetronomeLeader(ctx).catch(() => undefined)
+  return metronomeLeader?.node ?? fallbackNode
 }
 
 async function hasOverlay(ctx: ClusterContext, mesosLeader: NodeName): Promise<boolean> {

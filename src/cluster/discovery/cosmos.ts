@@ -76,8 +76,8 @@ export async function renderPackageApp(
   { name: packageName, version: packageVersion }: Pick<PackageRelease, 'name' | 'version'>,
   optionsJson: Secret,
 ): Promise<AppDefinition> {
-  const request = `{"options":${optionsJson.reveal()},${JSON.stringify({ packageName, packageVersion, appId }).slice(1)}`
-  return (await call(cosmos, 'package/render', request, z.object({ marathonJson: appDefinitionSchema }))).marathonJson
+  const body = `{"options":${optionsJson.reveal()},${JSON.stringify({ packageName, packageVersion, appId }).slice(1)}`
+  return (await call(cosmos, 'package/render', body, z.object({ marathonJson: appDefinitionSchema }))).marathonJson
 }
 
 /**

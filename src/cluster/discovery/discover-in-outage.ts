@@ -23,7 +23,7 @@ import { isConnectionFailure, isTransientOutage, NoLeaderError } from './outage.
 import { fetchZookeeperState } from './zookeeper-server.ts'
 
 /** Called with a description of what we are waiting for, and the seconds until we give up. */
-export type WaitingCallback = (subject: string, secondsLeft: number) => void
+export type WaitingCallback = (waitingFor: string, secondsLeft: number) => void
 
 /** Retries discovery until all masters are healthy, which they must be before one is stopped. */
 export async function discoverWhenHealthy(
@@ -34,18 +34,18 @@ export async function discoverWhenHealthy(
   const outcome = await pollUntil(
     timeoutSeconds,
     () => catchTransientOutage(discoverCluster(ctx)),
-    attemptOutcome => 'value' in attemptOutcome,
+    attempt => 'value' in attempt,
     (_, secondsLeft) => onWaiting('all masters to be healthy', secondsLeft),
   )
   if ('value' in outcome) return outcome.value
   throw new DcosctlError('REFUSED', {
-    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(outcome.outage).replace(/\.$/, '')}.`,
+    what: `--way stopped needs all masters to be healthy, and they are not: ${errorMessage(outcome.outageError).replace(/\.$/, '')}.`,
     state: 'Nothing was changed.',
     next: [
       suggest`find out more:  dcosctl check`,
       suggest`or take a backup without stopping anything:  dcosctl backup`,
     ],
-    cause: outcome.outage,
+    cause: outcome.outageError,
   })
 }
 
@@ -55,11 +55,11 @@ export async function discoverWhenHealthy(
  */
 export async function catchTransientOutage<T>(
   promise: Promise<T>,
-): Promise<{ readonly value: T } | { readonly outage: unknown }> {
+): Promise<{ readonly value: T } | { readonly outageError: unknown }> {
   try {
     return { value: await promise }
   } catch (error) {
-    if (isTransientOutage(error)) return { outage: error }
+    if (isTransientOutage(error)) return { outageError: error }
     throw error
   }
 }
@@ -71,9 +71,9 @@ export async function catchTransientOutage<T>(
  */
 export async function excludeUnavailableMasters(ctx: ClusterContext, neededServices: 'both' | 'zookeeper' = 'both') {
   const outages = await Promise.all(listMasterNames(ctx).map(async name => findMasterOutage(ctx, name, neededServices)))
-  const unavailable = outages.filter(outage => outage !== undefined)
-  const masters = ctx.file.masters.filter(({ name }) => !unavailable.some(outage => outage.name === name))
-  return { ctx: { ...ctx, file: { ...ctx.file, masters } }, unavailable }
+  const unavailableMasters = outages.filter(outage => outage !== undefined)
+  const upMasters = ctx.file.masters.filter(({ name }) => !unavailableMasters.some(outage => outage.name === name))
+  return { ctx: { ...ctx, file: { ...ctx.file, masters: upMasters } }, unavailable: unavailableMasters }
 }
 
 /** Returns why the master is unavailable, or undefined if it is healthy. */
@@ -96,12 +96,12 @@ async function findMasterOutage(
 
 async function describeOutage(promise: Promise<unknown>): Promise<string | undefined> {
   const outcome = await catchTransientOutage(promise)
-  return 'outage' in outcome ? errorMessage(outcome.outage) : undefined
+  return 'outageError' in outcome ? errorMessage(outcome.outageError) : undefined
 }
 
 export const isLoginRequiredError = (error: unknown): boolean =>
   error instanceof NoLeaderError
-    ? error.unasked.some(isLoginRequiredError)
+    ? error.queryErrors.some(isLoginRequiredError)
     : error instanceof UnexpectedResponseError && [401, 403].includes(error.status)
 
 /**
@@ -111,9 +111,9 @@ export const isLoginRequiredError = (error: unknown): boolean =>
  */
 export async function discoverDespiteMissingLeaders(fullCtx: ClusterContext) {
   const { ctx, unavailable } = await excludeUnavailableMasters(fullCtx, 'zookeeper')
-  const behindLogin: ('marathon' | 'metronome')[] = []
-  const buildOutageCheck = (service: (typeof behindLogin)[number]) => (error: unknown) => {
-    if (isLoginRequiredError(error)) behindLogin.push(service)
+  const servicesBehindLogin: ('marathon' | 'metronome')[] = []
+  const buildOutageCheck = (service: (typeof servicesBehindLogin)[number]) => (error: unknown) => {
+    if (isLoginRequiredError(error)) servicesBehindLogin.push(service)
     return isLoginRequiredError(error) || isTransientOutage(error)
   }
   const marathonLeader = await ignoreMissing(findMarathonLeader(ctx), buildOutageCheck('marathon'))
@@ -130,11 +130,11 @@ export async function discoverDespiteMissingLeaders(fullCtx: ClusterContext) {
     listMasterNames(ctx).length === 0
       ? noComponents
       : await discoverAvailableComponents(ctx, leadsByNode, hasLeader('mesos'), buildOutageCheck('metronome'))
-  const leaderless = [
+  const leaderlessServices = [
     ...(['mesos', 'marathon'] as const).filter(service => !hasLeader(service)),
     ...(hasMetronome ? [] : ['metronome' as const]),
   ]
-  return { facts: { cluster: ctx.file.cluster, masters, holds, leaderless, behindLogin }, unavailable }
+  return { facts: { cluster: ctx.file.cluster, masters, holds, leaderlessServices, servicesBehindLogin }, unavailable }
 }
 
 const noComponents = { holds: { from: {}, absent: [] }, hasMetronome: true }
@@ -154,7 +154,7 @@ async function discoverAvailableComponents(
   const { from, absent } = await discoverComponentsToBackUp(ctx, leadsByNode, noBootstrapReason)
   const { overlay, metronome, ...otherSources } = from
   const metronomeLeader = metronome && (await ignoreMissing(findMetronomeLeader(ctx), isOutageError))
-  const holds: OptionalComponentSources = {
+  const componentSources: OptionalComponentSources = {
     from: {
       ...otherSources,
       ...(overlay !== undefined && hasMesosLeader ? { overlay } : {}),
@@ -165,5 +165,5 @@ async function discoverAvailableComponents(
       ...(overlay !== undefined && !hasMesosLeader ? [{ what: 'overlay state', why: 'no Mesos master leads' }] : []),
     ],
   }
-  return { holds, hasMetronome: metronome === undefined || metronomeLeader !== undefined }
+  return { holds: componentSources, hasMetronome: metronome === undefined || metronomeLeader !== undefined }
 }

@@ -31,12 +31,12 @@ export async function discoverCluster(ctx: ClusterContext): Promise<ClusterFacts
   if (![...leadsByNode.values()].some(ledServices => ledServices.includes('mesos'))) {
     throw new NoLeaderError('No Mesos master leads with a recovered registry.', suggest`find out more:  dcosctl check`)
   }
-  const [masters, marathon, holds] = await Promise.all([
+  const [masters, marathonFacts, componentSources] = await Promise.all([
     discoverMasters(ctx, leadsByNode),
     discoverMarathon(ctx),
     discoverComponentsToBackUp(ctx, leadsByNode),
   ])
-  return { cluster: ctx.file.cluster, masters, marathon, holds }
+  return { cluster: ctx.file.cluster, masters, marathon: marathonFacts, holds: componentSources }
 }
 
 /** Like `discoverCluster`, but also logs in to every agent to read its version. */
@@ -58,11 +58,11 @@ const discoverMasters = (
 
 async function discoverAgentFacts(ctx: ClusterContext): Promise<readonly AgentFacts[]> {
   const namedAgents = await discoverAgents(ctx)
-  const facts = await mapParallel(namedAgents, maxParallelNodes, async ({ name, address, id, standing }) => {
+  const agentFacts = await mapParallel(namedAgents, maxParallelNodes, async ({ name, address, id, standing }) => {
     const version = await fetchNodeVersion(ctx, name) // The check `one-version` reports agents whose version is unknown.
     return { name, address, id, standing, version }
   })
-  return facts.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
+  return agentFacts.toSorted((a, b) => compareNamesNaturally(a.name, b.name))
 }
 
 export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFacts['marathon']> {
@@ -75,7 +75,7 @@ export async function discoverMarathon(ctx: ClusterContext): Promise<ClusterFact
   return { frameworkId: info.frameworkId, apps: toAppBaselines(statuses), packages: [...new Set(packages)].toSorted() }
 }
 
-export const toAppBaselines = (statuses: readonly MarathonAppStatus[]): readonly AppTaskCountBaseline[] =>
-  statuses
+export const toAppBaselines = (appStatuses: readonly MarathonAppStatus[]): readonly AppTaskCountBaseline[] =>
+  appStatuses
     .map(app => ({ id: app.id, instances: app.instances, running: app.tasksRunning, unhealthy: app.tasksUnhealthy }))
     .toSorted((a, b) => a.id.localeCompare(b.id))

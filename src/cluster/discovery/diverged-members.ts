@@ -5,7 +5,7 @@ import { type ContextWithCache, oncePerContext } from '../context/cache.ts'
 
 const getDivergedMembers = oncePerContext(() => new Set<NodeName>())
 
-export const isKnownDiverged = (ctx: ContextWithCache, name: NodeName): boolean => getDivergedMembers(ctx).has(name)
+export const isKnownDiverged = (ctx: ContextWithCache, member: NodeName): boolean => getDivergedMembers(ctx).has(member)
 
 /**
  * Records which ZooKeeper members a comparison found to differ. Without a majority, all members outside the best group

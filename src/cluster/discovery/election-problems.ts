@@ -25,7 +25,7 @@ const serviceNames = { zookeeper: 'ZooKeeper', mesos: 'Mesos', agent: 'Mesos age
 
 export interface ElectionProblem {
   readonly message: string
-  readonly remedy: Suggestion
+  readonly suggestion: Suggestion
 }
 
 export interface ElectionScope {
@@ -68,8 +68,8 @@ export function listSurveyGaps(survey: ElectionSurvey, scope: ElectionScope): re
   const { agents, connections, reports, errors, note: surveyNote } = survey
   const formatGapNote = (notePrefix: string, nodes: readonly NodeName[]) =>
     nodes.length > 0 ? [`${notePrefix} ${formatShortList([...new Set(nodes)])}`] : []
-  const untriedLinks = connections.filter(link => reports.get(link.from)?.network.getOutcome(link) === undefined)
-  const untriedSources = untriedLinks.map(({ from }) => from).filter(node => reports.has(node))
+  const untriedLinks = connections.filter(link => reports.get(link.source)?.network.getOutcome(link) === undefined)
+  const untriedSources = untriedLinks.map(({ source }) => source).filter(node => reports.has(node))
   const silentNodes = [...scope.masters, ...agents].filter(node => errors.has(node))
   const queriedNodes = scope.masters.filter(node => reports.has(node))
   const mastersWithoutFlags = survey.masters.flatMap(({ name, flagsError }) =>
@@ -99,32 +99,32 @@ const listRunning = (survey: ElectionSurvey, { masters, services }: ElectionScop
 function findWrongNames(survey: ElectionSurvey, scope: ElectionScope): readonly ElectionProblem[] {
   const running = listRunning(survey, scope, 'zookeeper')
   const misresolvedLinks = survey.connections.flatMap(connection => {
-    const how =
-      [connection.from, connection.to].every(node => running.includes(node)) && describeWrongName(survey, connection)
-    return how ? [{ ...connection, how }] : []
+    const nameProblem =
+      [connection.source, connection.to].every(node => running.includes(node)) && describeWrongName(survey, connection)
+    return nameProblem ? [{ ...connection, how: nameProblem }] : []
   })
-  return groupBy(misresolvedLinks, ({ host, how }) => [host, how]).map(({ first: { host, how }, all }) => {
-    const sourceNodes = [...new Set(all.map(({ from }) => from))]
+  return groupBy(misresolvedLinks, ({ host, how }) => [host, how]).map(({ first: { host, how }, items }) => {
+    const sourceNodes = [...new Set(items.map(({ source }) => source))]
     return {
       message: `on ${formatShortList(sourceNodes)}, the name ${host} ${how}`,
-      remedy: suggest`correct it in DNS or /etc/hosts; see what it resolves to:  dcosctl node exec ${sourceNodes} -- getent ahosts ${host}`,
+      suggestion: suggest`correct it in DNS or /etc/hosts; see what it resolves to:  dcosctl node exec ${sourceNodes} -- getent ahosts ${host}`,
     }
   })
 }
 
 /** Behind NAT, a name leads to an address that no member has itself. It is right if the source is connected to it. */
 function describeWrongName({ reports }: ElectionSurvey, connection: NeededConnection): string | undefined {
-  const { from, to, host, service } = connection
-  const sourceReport = reports.get(from)
+  const { source, to, host, service } = connection
+  const sourceReport = reports.get(source)
   if (!sourceReport || service !== 'zookeeper' || isIP(host)) return undefined
-  const resolvedAddresses = sourceReport.lines.values(`address of ${host}`)
+  const resolvedAddresses = sourceReport.lines.getValues(`address of ${host}`)
   const [firstAddress] = resolvedAddresses
   if (firstAddress === undefined)
     return sourceReport.network.getOutcome(connection) === 'unknown name or no route' ? 'does not resolve' : undefined
   const owners = [...reports].flatMap(([node, { network, lines }]) =>
     [network.address, ...lines.words('own')].some(ownAddress => resolvedAddresses.includes(ownAddress)) ? [node] : [],
   )
-  const isUnused = resolvedAddresses.every(address => sourceReport.lines.values('unused').includes(address))
+  const isUnused = resolvedAddresses.every(address => sourceReport.lines.getValues('unused').includes(address))
   if (owners.includes(to) || !(owners.length > 0 || isUnused || /^(127\.|::1$)/.test(firstAddress))) return undefined
   return `resolves to ${firstAddress}, which is not ${to}'s address`
 }
@@ -134,24 +134,24 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
   const { masters, services, restarting } = scope
   const nodes = new Set([...masters, ...survey.agents])
   const blockedLinks = survey.connections.flatMap(connection => {
-    const { from, to, service, host, port } = connection
-    if (!nodes.has(from) || !nodes.has(to) || !services.includes(service === 'agent' ? 'mesos' : service)) return []
+    const { source, to, service, host, port } = connection
+    if (!nodes.has(source) || !nodes.has(to) || !services.includes(service === 'agent' ? 'mesos' : service)) return []
     const failure = findConnectionFailure(survey, connection)
     const isHostAlias = host !== survey.reports.get(to)?.network.address
-    const what = `port ${port} (${serviceNames[service]}${isHostAlias && host !== to ? `, as ${host}` : ''})`
+    const portLabel = `port ${port} (${serviceNames[service]}${isHostAlias && host !== to ? `, as ${host}` : ''})`
     const isByFlag = isHostAlias && service === 'mesos'
-    return failure && !(isByFlag && to === restarting) ? [{ from, to, isByFlag, what, failure }] : []
+    return failure && !(isByFlag && to === restarting) ? [{ from: source, to, isByFlag, what: portLabel, failure }] : []
   })
-  const portGroups = groupBy(blockedLinks, ({ to, what, failure }) => [to, what, failure]).map(({ first, all }) => ({
+  const portGroups = groupBy(blockedLinks, ({ to, what, failure }) => [to, what, failure]).map(({ first, items }) => ({
     ...first,
-    sources: all.map(({ from }) => from),
+    sources: items.map(({ from }) => from),
   }))
-  return groupBy(portGroups, ({ sources, what, failure }) => [sources, what, failure]).map(({ first, all }) => {
+  return groupBy(portGroups, ({ sources, what, failure }) => [sources, what, failure]).map(({ first, items }) => {
     const { sources, to, isByFlag, what, failure } = first
     const suspectNodes = sources.length === 1 ? [...sources, to] : [to]
     return {
-      message: `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(all.map(({ to }) => to))}: ${failure}`,
-      remedy: isByFlag
+      message: `${formatShortList(sources)} can't connect to ${what} of ${formatShortList(items.map(({ to }) => to))}: ${failure}`,
+      suggestion: isByFlag
         ? suggestCorrectingFlags(to, 'MESOS_HOSTNAME or MESOS_ADVERTISE_IP')
         : suggest`allow new connections to that port; see the firewall's rules:  ${buildSudoExecCommand(suspectNodes, shell`iptables-save`)}`,
     }
@@ -159,8 +159,8 @@ function findBlockedConnections(survey: ElectionSurvey, scope: ElectionScope): r
 }
 
 function findConnectionFailure(survey: ElectionSurvey, connection: NeededConnection): string | undefined {
-  const { from, to, service, port } = connection
-  const sourceNetwork = survey.reports.get(from)?.network
+  const { source, to, service, port } = connection
+  const sourceNetwork = survey.reports.get(source)?.network
   const destinationNetwork = survey.reports.get(to)?.network
   if (!sourceNetwork || !destinationNetwork || !isRunning(survey, to, service) || describeWrongName(survey, connection))
     return undefined
@@ -177,17 +177,17 @@ function findConnectionFailure(survey: ElectionSurvey, connection: NeededConnect
 async function findListenerProblems(
   ctx: ClusterContext,
   survey: ElectionSurvey,
-  { name: node, peers }: ElectionCandidate,
+  { name: node, zookeeperPeers }: ElectionCandidate,
 ): Promise<readonly ElectionProblem[]> {
-  const { electionPort, quorumPort } = peers.find(({ name }) => name === node) ?? {}
+  const { electionPort, quorumPort } = zookeeperPeers.find(({ name }) => name === node) ?? {}
   const report = survey.reports.get(node)
-  if (!electionPort || !report || peers.length === 1) return []
+  if (!electionPort || !report || zookeeperPeers.length === 1) return []
   const getMode = async () => (await fetchZookeeperState(ctx, node).catch(() => undefined))?.mode ?? ''
   if (!report.network.openPorts.has(electionPort) && ['leader', 'follower'].includes(await getMode()))
     return [
       {
         message: `ZooKeeper on ${node} serves, but does not listen on its election port ${electionPort}`,
-        remedy: suggest`restart it:  dcosctl node restart ${node} --reason '…'`,
+        suggestion: suggest`restart it:  dcosctl node restart ${node} --reason '…'`,
       },
     ]
   // A proxy in front of the server, such as Docker's, always has both ports.
@@ -196,13 +196,13 @@ async function findListenerProblems(
     connection =>
       connection.to === node &&
       connection.port === quorumPort &&
-      survey.reports.get(connection.from)?.network.getOutcome(connection) === 'open',
+      survey.reports.get(connection.source)?.network.getOutcome(connection) === 'open',
   )
   if (program === undefined || electionProgram !== 'java' || !isReached || (await getMode()) !== 'follower') return []
   return [
     {
       message: `ZooKeeper on ${node} needs port ${quorumPort} to lead, but ${program} listens there`,
-      remedy: suggest`stop that program; find it:  ${buildSudoExecCommand([node], shell`ss -ltnp`)}`,
+      suggestion: suggest`stop that program; find it:  ${buildSudoExecCommand([node], shell`ss -ltnp`)}`,
     },
   ]
 }
@@ -220,11 +220,11 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
     ),
   )
   const listNodes = (problemSubset: typeof problems) => [...new Set(problemSubset.map(({ node }) => node))]
-  return groupBy(problems, ({ message, fix }) => [message, fix]).map(({ first: { message, fix }, all }) => {
-    const affectedNodes = listNodes(all)
+  return groupBy(problems, ({ message, fix }) => [message, fix]).map(({ first: { message, fix }, items }) => {
+    const affectedNodes = listNodes(items)
     return {
       message: `${serviceNames[service]} on ${formatShortList(affectedNodes)} ${message}`,
-      remedy: fix
+      suggestion: fix
         ? suggest`${fix[0]}:  ${buildSudoExecCommand(listNodes(problems.filter(otherProblem => String(otherProblem.fix?.[1]) === String(fix[1]))), fix[1])}`
         : suggest`see what fills the disk:  dcosctl ${survey.hasMesos ? shell`disk ${affectedNodes}` : shell`node exec ${affectedNodes} -- df -h`}`,
     }
@@ -234,15 +234,15 @@ function findFolderProblems(survey: ElectionSurvey, service: ElectedService, nod
 /** A standby uses its quorum only once it is elected, and looks up ZooKeeper's servers again for each new session. */
 function findFlagProblems({ masters, reports }: ElectionSurvey, master: ElectionCandidate): readonly ElectionProblem[] {
   const { name, flags } = master
-  const buildProblem = (variableName: string, message: string) => ({
+  const buildProblem = (envVarName: string, message: string) => ({
     message: `Mesos on ${name} ${message}`,
-    remedy: suggestCorrectingFlags(name, variableName),
+    suggestion: suggestCorrectingFlags(name, envVarName),
   })
   const configuredQuorum = Number(flags.quorum)
   const expectedQuorum = getQuorumSize(masters.length)
-  const servers = listZookeeperServers(master)
-  const only = masters.find(({ address }) => servers.length > 0 && servers.every(({ host }) => host === address))
-  const unresolvedHosts = servers
+  const zkServers = listZookeeperServers(master)
+  const only = masters.find(({ address }) => zkServers.length > 0 && zkServers.every(({ host }) => host === address))
+  const unresolvedHosts = zkServers
     .filter(each => !isIPv4(each.host) && reports.get(name)?.network.getOutcome(each) === 'unknown name or no route')
     .map(({ host }) => host)
   const problems: ElectionProblem[] = []
@@ -252,15 +252,15 @@ function findFlagProblems({ masters, reports }: ElectionSurvey, master: Election
   if (unresolvedHosts.length > 0)
     problems.push({
       message: `Mesos on ${name} can't resolve ${formatShortList(unresolvedHosts)}, where it looks for ZooKeeper`,
-      remedy: suggest`see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
+      suggestion: suggest`see whether DNS works there:  dcosctl node logs ${name} --unit ${dcosUnits.dns} --since 5m`,
     })
   return problems
 }
 
-const suggestCorrectingFlags = (node: NodeName, variable: string): Suggestion =>
-  suggest`correct ${variable} on ${node}, then restart it:  dcosctl node restart ${node} --reason '…'`
+const suggestCorrectingFlags = (node: NodeName, envVarName: string): Suggestion =>
+  suggest`correct ${envVarName} on ${node}, then restart it:  dcosctl node restart ${node} --reason '…'`
 
 const groupBy = <T>(items: readonly T[], getKey: (item: T) => unknown) =>
   [...Map.groupBy(items, item => JSON.stringify(getKey(item))).values()].flatMap(group =>
-    group[0] === undefined ? [] : [{ first: group[0], all: group }],
+    group[0] === undefined ? [] : [{ first: group[0], items: group }],
   )

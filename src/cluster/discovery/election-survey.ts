@@ -31,7 +31,7 @@ export const listElectedServices = ({ file }: ClusterContext): readonly ElectedS
 
 /** A connection that is reopened after an election. */
 export interface NeededConnection extends ProbeTarget {
-  readonly from: NodeName
+  readonly source: NodeName
   readonly to: NodeName
   readonly service: ElectedService | 'agent'
 }
@@ -43,7 +43,7 @@ interface Node {
 
 export interface ElectionCandidate extends Node {
   readonly zookeeper: ZookeeperServerSettings
-  readonly peers: readonly ZookeeperPeer[]
+  readonly zookeeperPeers: readonly ZookeeperPeer[]
   /** The flags of its Mesos master. Empty if it has none, or there is a `flagsError`. */
   readonly flags: Readonly<Record<string, string>>
   readonly flagsError?: unknown
@@ -85,9 +85,9 @@ export async function surveyElection(
           () => ({}),
           (error: unknown) => void errors.set(name, error),
         ))
-    const zookeeper = adapter.getZookeeperServer(ctx, name)
-    const peers = adapter.listZookeeperPeers(ctx, name)
-    return { name, address, zookeeper, peers, flags: {}, ...mesosFlagsResult }
+    const zookeeperSettings = adapter.getZookeeperServer(ctx, name)
+    const zookeeperPeers = adapter.listZookeeperPeers(ctx, name)
+    return { name, address, zookeeper: zookeeperSettings, zookeeperPeers, flags: {}, ...mesosFlagsResult }
   }
   const [sample, masters] = await Promise.all([
     hasMesos
@@ -106,7 +106,7 @@ export async function surveyElection(
     if (errors.has(name)) return
     const master = masters.find(listedMaster => listedMaster.name === name)
     const probeTargets = [
-      ...connections.filter(({ from }) => from === name),
+      ...connections.filter(({ source }) => source === name),
       ...(master ? listZookeeperServers(master).filter(({ host }) => !isIPv4(host)) : []),
     ]
     const [script, variables] = chooseScript(master, hasMesos)
@@ -119,10 +119,10 @@ export async function surveyElection(
         timeoutMs: 40_000,
       })
       // A server with private mounts has other folders than we see.
-      const lines = parseKeyValues(
+      const keyValues = parseKeyValues(
         ctx.setupAtLogin?.get(name)?.privatePath ? output.replaceAll(/^\w+ path=.*$/gm, '') : output,
       )
-      reports.set(name, { lines, network: parseHostNetwork(address, output) })
+      reports.set(name, { lines: keyValues, network: parseHostNetwork(address, output) })
     } catch (error) {
       errors.set(name, error)
     }
@@ -141,13 +141,13 @@ function chooseScript(master: ElectionCandidate | undefined, hasMesos: boolean):
 
 /** Returns the connections of the other ZooKeeper servers to this one. */
 const listPeerConnections = ({ name: to }: Node, masters: readonly ElectionCandidate[]): readonly NeededConnection[] =>
-  masters.flatMap(({ name: from, peers }) =>
-    peers
-      .filter(({ name }) => name === to && name !== from)
+  masters.flatMap(({ name: source, zookeeperPeers }) =>
+    zookeeperPeers
+      .filter(({ name }) => name === to && name !== source)
       .flatMap(({ host, quorumPort, electionPort }) =>
         [quorumPort, electionPort].flatMap(port => toTarget(host, `${port}`)),
       )
-      .map(target => ({ ...target, from, to, service: 'zookeeper' })),
+      .map(target => ({ ...target, source, to, service: 'zookeeper' })),
   )
 
 /** Without it, ZooKeeper warns of a client that has gone away. */
@@ -159,10 +159,10 @@ function listMesosConnections(
   masters: readonly Node[],
   agents: readonly Node[],
 ): readonly NeededConnection[] {
-  const { name: to, address, flags, zookeeper } = master
-  const otherMasters = masters.filter(({ name }) => name !== to)
+  const { name: masterName, address, flags, zookeeper } = master
+  const otherMasters = masters.filter(({ name }) => name !== masterName)
   const connect = (sources: readonly Node[], service: NeededConnection['service'], targets: readonly ProbeTarget[]) =>
-    sources.flatMap(({ name: from }) => targets.map(target => ({ ...target, from, to, service })))
+    sources.flatMap(({ name: source }) => targets.map(target => ({ ...target, source, to: masterName, service })))
   // Replicas and agents connect to the advertised address. Clients of the HTTP API are redirected to the host name
   // (apache/mesos master/main.cpp, master/http.cpp).
   const advertisedPort = flags.advertise_port ?? String(mesosMasterPort)
@@ -173,7 +173,7 @@ function listMesosConnections(
     ...connect(otherMasters, 'mesos', hostnameTargets),
     ...connect([...otherMasters, ...agents], 'zookeeper', [{ host: address, port: zookeeper.port, greeting }]),
     ...agents.map(({ name, address: host }) => ({
-      from: to,
+      source: masterName,
       to: name,
       host,
       port: agentPort,

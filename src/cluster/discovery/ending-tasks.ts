@@ -19,10 +19,10 @@ export async function findEndingTasks(
   tasks: readonly TaskRecord[],
   isReinstall: boolean,
 ): Promise<readonly EndingTask[]> {
-  const nextStart = tasks.some(({ framework }) => framework.checkpoints)
+  const agentNextStart = tasks.some(({ framework }) => framework.checkpoints)
     ? await fetchNextStart(ctx, node, isReinstall)
     : undefined
-  return listEndingTasks(node, tasks, nextStart && (await readRestartFacts(nextStart)))
+  return listEndingTasks(node, tasks, agentNextStart && (await readRestartFacts(agentNextStart)))
 }
 
 export const listEndingTasks = (
@@ -39,8 +39,8 @@ export const listEndingTasks = (
 async function readRestartFacts({ mesos, bootId, reinstalls }: NextStart): Promise<AgentRestartFacts | undefined> {
   const { flags, running = flags, unit } = mesos
   const checkpoints = await mesos.readCheckpoints()
-  if (!checkpoints.info || checkpoints.damaged.length > 0) return undefined
-  const killsControlGroup = ['control-group', 'mixed'].includes(unit.get('KillMode'))
+  if (!checkpoints.info || checkpoints.damagedFiles.length > 0) return undefined
+  const unitKillsCgroup = ['control-group', 'mixed'].includes(unit.get('KillMode'))
   return {
     reinstalls,
     // An executor keeps the value that it was started with.
@@ -50,7 +50,7 @@ async function readRestartFacts({ mesos, bootId, reinstalls }: NextStart): Promi
     seemsRebooted: bootId !== '' && (checkpoints.bootId ?? bootId) !== bootId,
     findExecutor({ id, framework }) {
       const executor = checkpoints.findExecutor(framework.id, id)
-      return executor && { ...executor, stopsWithAgent: killsControlGroup && unit.pids.has(executor.pid) }
+      return executor && { ...executor, stopsWithAgent: unitKillsCgroup && unit.pids.has(executor.pid) }
     },
   }
 }

@@ -28,34 +28,34 @@ const preferredSourceModes = ['follower', 'leader', 'standalone', 'observer']
 export async function discoverEnsembleFacts(ctx: ClusterContext, way: 'files' | 'api'): Promise<EnsembleBackupSources> {
   const probes = await Promise.all(listMasterNames(ctx).map(name => probeMember(ctx, name)))
   const sources = preferredSourceModes.flatMap(preferredMode => probes.filter(({ mode }) => mode === preferredMode))
-  const unavailable = probes
+  const unavailableMembers = probes
     .filter(probe => !sources.includes(probe))
-    .map(({ name, why, isReached }) => ({ name, reason: why, isReached, isInQuorum: false }))
+    .map(({ name, reason, isReached }) => ({ name, reason, isReached, isInQuorum: false }))
   const privatePathOf = (name: NodeName) => (way === 'files' ? ctx.setupAtLogin?.get(name)?.privatePath : undefined)
-  const [from, ...orElse] = sources.flatMap(({ name, takesNoClients }) =>
+  const [source, ...orElse] = sources.flatMap(({ name, takesNoClients }) =>
     takesNoClients || privatePathOf(name) !== undefined ? [] : [name],
   )
   const [firstSource] = sources
-  if (from === undefined && firstSource)
+  if (source === undefined && firstSource)
     throw refusedError(
       `The files of ZooKeeper on ${firstSource.name} can't be copied: ${describePrivatePath(privatePathOf(firstSource.name) ?? '')}.`,
       suggest`until its data is in a folder that is not private, read it through its port:  dcosctl backup --way api`,
     )
-  if (from === undefined)
+  if (source === undefined)
     throw new NoLeaderError(
-      `No member serves: ${formatNodeProblems(unavailable.map(({ name, reason }) => ({ node: name, message: reason })))}.`,
+      `No member serves: ${formatNodeProblems(unavailableMembers.map(({ name, reason }) => ({ node: name, message: reason })))}.`,
       suggest`find out more:  dcosctl check`,
     )
-  const notCopied = sources.map(({ name }) => name).filter(name => name !== from && !orElse.includes(name))
-  return { cluster: ctx.file.cluster, from, orElse, notCopied, unavailable }
+  const uncopyableMembers = sources.map(({ name }) => name).filter(name => name !== source && !orElse.includes(name))
+  return { cluster: ctx.file.cluster, from: source, orElse, uncopyableMembers, unavailable: unavailableMembers }
 }
 
 async function probeMember(ctx: ClusterContext, name: NodeName) {
   try {
     const { mode, takesNoClients } = await fetchZookeeperState(ctx, name)
-    return { name, mode, takesNoClients, why: `ZooKeeper on ${name} has no quorum`, isReached: true }
+    return { name, mode, takesNoClients, reason: `ZooKeeper on ${name} has no quorum`, isReached: true }
   } catch (error) {
     // A machine that is about to replace the member has no files to save.
-    return { name, why: errorMessage(error), isReached: provesServiceDown(error) && !ctx.changingMembers?.has(name) }
+    return { name, reason: errorMessage(error), isReached: provesServiceDown(error) && !ctx.changingMembers?.has(name) }
   }
 }

@@ -62,7 +62,7 @@ async function readMeasuredTimes(runsFolder: string, plan: DcosPlan): Promise<Re
     for (const { at, event } of journalRecords) estimator.handleEvent({ ...event, at })
     for (const { id } of rollingParts) {
       if (getRunbookTraits(plan).patchesHosts && describeWork(firstEvent.plan, id) !== describeWork(plan, id)) continue
-      const each = estimator.measured(id)
+      const each = estimator.getAverageSeconds(id)
       if (each !== undefined && !timesByPart.has(id)) timesByPart.set(id, { each: Math.max(0, Math.round(each)), run })
     }
   }

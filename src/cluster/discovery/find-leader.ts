@@ -9,11 +9,11 @@ import { type ClusterContext, listMasterNames } from '../context/cluster-context
 import { NoLeaderError, provesServiceDown } from './outage.ts'
 
 interface LeaderQuery<T> {
-  readonly query: (node: NodeName) => Promise<T>
+  readonly queryNode: (node: NodeName) => Promise<T>
   readonly isLeader: (answer: T) => boolean
   /** The service's name in messages, such as `Marathon`. */
   readonly label: string
-  readonly how?: string
+  readonly qualifier?: string
   readonly suggestion: Suggestion
 }
 
@@ -28,18 +28,18 @@ const headStartMs = 500
  */
 export async function findLeader<T>(
   ctx: ClusterContext,
-  { query, isLeader, label, how = '', suggestion }: LeaderQuery<T>,
+  { queryNode, isLeader, label, qualifier = '', suggestion }: LeaderQuery<T>,
 ): Promise<T> {
   const lastLeaderByService = getLastLeaders(ctx)
   const masterNames = listMasterNames(ctx)
   const lastLeader = masterNames.find(masterName => masterName === lastLeaderByService.get(label))
-  const ofLast = lastLeader === undefined ? undefined : query(lastLeader)
+  const ofLast = lastLeader === undefined ? undefined : queryNode(lastLeader)
   const early = ofLast && (await Promise.race([ofLast.catch(() => {}), pause(headStartMs, undefined, { ref: false })]))
   if (early && isLeader(early)) return early
 
-  const queries = masterNames.map(name => ({ name, answer: (name === lastLeader && ofLast) || query(name) }))
-  const leaderChecks = queries.map(async ({ name, answer }) => {
-    const response = await answer
+  const queries = masterNames.map(name => ({ name, pendingAnswer: (name === lastLeader && ofLast) || queryNode(name) }))
+  const leaderChecks = queries.map(async ({ name, pendingAnswer }) => {
+    const response = await pendingAnswer
     if (!isLeader(response)) throw new OperationError('it does not lead')
     lastLeaderByService.set(label, name)
     return response
@@ -47,10 +47,10 @@ export async function findLeader<T>(
   try {
     return await Promise.any(leaderChecks)
   } catch {
-    const settledAnswers = await Promise.allSettled(queries.map(({ answer }) => answer))
+    const settledAnswers = await Promise.allSettled(queries.map(({ pendingAnswer }) => pendingAnswer))
     const queryErrors = settledAnswers.flatMap(result => (result.status === 'rejected' ? [result.reason] : []))
-    const leadsText = queryErrors.every(provesServiceDown) ? 'leads' : 'is known to lead'
+    const leadsVerb = queryErrors.every(provesServiceDown) ? 'leads' : 'is known to lead'
     const reasonSuffixes = [...new Set(queryErrors.map(errorMessage))].map(reason => `; ${reason}`)
-    throw new NoLeaderError(`no ${label} ${leadsText}${how}${reasonSuffixes.join('')}`, suggestion, queryErrors)
+    throw new NoLeaderError(`no ${label} ${leadsVerb}${qualifier}${reasonSuffixes.join('')}`, suggestion, queryErrors)
   }
 }

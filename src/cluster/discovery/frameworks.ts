@@ -27,6 +27,6 @@ export async function findRegisteredFrameworks(ctx: ClusterContext): Promise<Reg
 
 /** Returns why Marathon can't launch tasks, or undefined if it can. */
 export const describeDisconnectedMarathon = ({ marathonLeader, marathon }: RegisteredFrameworks): string | undefined =>
-  marathon?.canLaunch
+  marathon?.canLaunchTasks
     ? undefined
     : `Marathon on ${marathonLeader} is not ${marathon ? 'connected to' : 'registered with'} Mesos, so no task is started or replaced`

@@ -17,8 +17,8 @@ export async function refuseWhileRecoveryIsUnfinished(ctx: ClusterContext): Prom
   // The answer from the login costs nothing. Only a hold is asked again, because it may have ended since.
   const isMasterHeld = async (name: string) =>
     (await fetchNodeStatus(ctx, name, Number.POSITIVE_INFINITY)).isHeld && (await fetchNodeStatus(ctx, name)).isHeld
-  const heldFlags = await Promise.all(masters.map(masterName => isMasterHeld(masterName).catch(() => false)))
-  const heldMasters = masters.filter((_, index) => heldFlags[index])
+  const isHeldByIndex = await Promise.all(masters.map(masterName => isMasterHeld(masterName).catch(() => false)))
+  const heldMasters = masters.filter((_, index) => isHeldByIndex[index])
   if (heldMasters.length === 0) return
   throw refusedError(
     `A recovery has not finished on ${formatFullList(heldMasters)}, so the cluster's data may not be back yet.`,

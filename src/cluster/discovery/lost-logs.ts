@@ -22,13 +22,13 @@ const recoveryTimeoutSeconds = 10
  */
 export async function findMastersWithLostReplicatedLogs(ctx: ClusterContext): Promise<readonly NodeName[]> {
   const masters = listMasterNames(ctx)
-  const emptyMasters = await Promise.all(
+  const emptyLogMasters = await Promise.all(
     masters.map(async masterName => {
       const health = await getMasterHealth(ctx, masterName).catch(() => undefined)
       return health && !health.recovered && health.uptimeSeconds >= recoveryTimeoutSeconds ? [masterName] : []
     }),
   )
-  const lostMasters = emptyMasters.flat()
+  const lostMasters = emptyLogMasters.flat()
   return canRecoverEmptyReplicatedLogs(masters.length - lostMasters.length, masters.length) ? [] : lostMasters
 }
 

@@ -17,15 +17,15 @@ export interface AgentInMaintenance {
 }
 
 export async function findAgentsInMaintenance(ctx: ClusterContext): Promise<readonly AgentInMaintenance[]> {
-  const leader = await findLeadingMaster(ctx)
-  const machines = await fetchMachinesInMaintenance(createNodeServiceHttpClient(ctx, leader, 'mesos'))
-  const machineUpUrl = `http://${ctx.nodes.get(leader)?.address}:${mesosMasterPort}/machine/up`
+  const mesosLeader = await findLeadingMaster(ctx)
+  const machines = await fetchMachinesInMaintenance(createNodeServiceHttpClient(ctx, mesosLeader, 'mesos'))
+  const machineUpUrl = `http://${ctx.nodes.get(mesosLeader)?.address}:${mesosMasterPort}/machine/up`
   return machines.map(({ hostname, ip }) => {
     const address = ip ?? hostname ?? ''
     const node = getAgentName(ctx, { address, id: address })
     const body = JSON.stringify([{ hostname: hostname && sanitizeName(hostname), ip: ip && sanitizeName(ip) }])
     // `node exec` passes its words to a shell on the node.
-    const command = shell`dcosctl node exec ${leader} -- ${`curl -sS ${machineUpUrl} -d ${JSON.stringify(body)}`}`
+    const command = shell`dcosctl node exec ${mesosLeader} -- ${`curl -sS ${machineUpUrl} -d ${JSON.stringify(body)}`}`
     return { node, address, remedy: suggest`when ${node} is ready, end its maintenance:  ${command}` }
   })
 }

@@ -23,7 +23,7 @@ export const fetchMarathonInfoFromNode = sharePendingRequest((ctx: NodeQueryCont
  */
 export const findMarathonLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
-    async query(node) {
+    async queryNode(node) {
       const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
       return { node, marathon, info: await fetchMarathonInfoFromNode(ctx, node) }
     },

@@ -19,7 +19,7 @@ import { loadDataFilesInMemory, streamZookeeperHotCopy } from './zookeeper-copy.
 import { fetchZookeeperState, type ZookeeperQueryContext } from './zookeeper-server.ts'
 
 export interface MembersWithSameTree extends MembersWithSameData {
-  readonly state: DataTree
+  readonly dataTree: DataTree
   readonly serverVersion: string | undefined
 }
 
@@ -37,14 +37,14 @@ export async function compareMemberTrees(
   memberNames: readonly NodeName[],
   signal?: AbortSignal,
 ): Promise<TreeComparison> {
-  let wasDifferent = false
+  let hasRetriedFuzzy = false
   for (let attempt = 1; ; attempt++) {
     const { comparison, isRace, zxid } = await compareOnce(ctx, memberNames, signal)
     // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
-    const mayBeFuzzy: boolean =
-      comparison.groups.length > 1 && !wasDifferent && (await queryServers(ctx, memberNames)).zxid !== zxid
-    if (attempt === maxTries || !(isRace || mayBeFuzzy)) return comparison
-    wasDifferent ||= mayBeFuzzy
+    const mayBeFuzzySnapshot: boolean =
+      comparison.groups.length > 1 && !hasRetriedFuzzy && (await queryServers(ctx, memberNames)).zxid !== zxid
+    if (attempt === maxTries || !(isRace || mayBeFuzzySnapshot)) return comparison
+    hasRetriedFuzzy ||= mayBeFuzzySnapshot
   }
 }
 
@@ -74,30 +74,30 @@ async function compareOnce(ctx: ZookeeperQueryContext, names: readonly NodeName[
       return { name, version, ...loadResult }
     }),
   )
-  const unreadCopies = memberCopies.flatMap(copy => ('why' in copy ? [copy] : []))
+  const failedCopies = memberCopies.flatMap(copy => ('why' in copy ? [copy] : []))
   const groups: (MembersWithSameTree & { readonly members: NodeName[] })[] = []
   for (const copy of memberCopies) {
     if ('why' in copy) continue
     const { name, state, version } = copy
     const matchingGroup = await findSame(groups, state)
     if (matchingGroup) matchingGroup.members.push(name)
-    else groups.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
+    else groups.push({ members: [name], znodes: state.totals.znodes, dataTree: state, serverVersion: version })
   }
   const voters = listZookeeperVoters(ctx)
-  const trees = sortMemberGroups(groups, voters)
-  const [mainGroup, ...otherGroups] = trees
+  const sortedGroups = sortMemberGroups(groups, voters)
+  const [mainGroup, ...otherGroups] = sortedGroups
   const comparison: TreeComparison = {
-    trees,
-    groups: trees.map(({ members }) => members),
+    trees: sortedGroups,
+    groups: sortedGroups.map(({ members }) => members),
     hasMajority: isMajorityGroup(mainGroup, voters),
-    differences: mainGroup ? await Promise.all(otherGroups.map(group => formatDifferences(group, mainGroup))) : [],
-    notCompared: [...silent, ...unreadCopies.map(({ name, why }) => ({ name, reason: why }))],
+    differenceTexts: mainGroup ? await Promise.all(otherGroups.map(group => formatDifferences(group, mainGroup))) : [],
+    notCompared: [...silent, ...failedCopies.map(({ name, why }) => ({ name, reason: why }))],
   }
-  return { comparison, zxid, isRace: unreadCopies.some(({ isRace }) => isRace) }
+  return { comparison, zxid, isRace: failedCopies.some(({ isRace }) => isRace) }
 }
 
 async function findSame<G extends MembersWithSameTree>(groups: readonly G[], tree: DataTree): Promise<G | undefined> {
-  for (const group of groups) if (await isSameTree(group.state, tree)) return group
+  for (const group of groups) if (await isSameTree(group.dataTree, tree)) return group
   return undefined
 }
 
@@ -120,7 +120,7 @@ async function* listDifferences(tree: DataTree, otherTree: DataTree): AsyncGener
 
 async function formatDifferences(divergedGroup: MembersWithSameTree, mainGroup: MembersWithSameTree): Promise<string> {
   const tallyByKind = new Map<string, { count: number; readonly example: string }>()
-  for await (const { change, path } of listDifferences(mainGroup.state, divergedGroup.state)) {
+  for await (const { change, path } of listDifferences(mainGroup.dataTree, divergedGroup.dataTree)) {
     const differenceKind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
     const tally = tallyByKind.get(differenceKind) ?? { count: 0, example: path }
     tally.count++

@@ -23,10 +23,10 @@ export function findMesosMasterDataLocation(ctx: NodeQueryContext, node: NodeNam
 }
 
 async function fetchLocation(ctx: NodeQueryContext, node: NodeName): Promise<ServiceDataLocation> {
-  const root = (
+  const workDir = (
     await runAsRootOnNode(ctx, node, masterWorkDirScript, { purpose: "finding Mesos' data", timeoutMs: 15_000 })
   ).trim()
-  if (/^(\/[\w.+@-]+)+$/.test(root) && !root.split('/').includes('..'))
-    return { ...defaultMesosMasterDataLocation, root }
-  throw new OperationError(`the work directory of Mesos on ${node} has a name that dcosctl can't use: ${root}`)
+  if (/^(\/[\w.+@-]+)+$/.test(workDir) && !workDir.split('/').includes('..'))
+    return { ...defaultMesosMasterDataLocation, root: workDir }
+  throw new OperationError(`the work directory of Mesos on ${node} has a name that dcosctl can't use: ${workDir}`)
 }

@@ -30,10 +30,10 @@ const getRegisteredAgents = createCachedRequest(fetchRegisteredAgents, 2000)
 /** Asking for its health once more would cost half a second, because Mesos limits that request. */
 const findLeaderWithHealth = (ctx: ClusterContext): Promise<{ name: NodeName; health: MasterHealth }> =>
   findLeader(ctx, {
-    query: async name => ({ name, health: await getMasterHealth(ctx, name) }),
+    queryNode: async masterName => ({ name: masterName, health: await getMasterHealth(ctx, masterName) }),
     isLeader: ({ health }) => health.standing === 'leading',
     label: 'Mesos master',
-    how: ' with a recovered registry',
+    qualifier: ' with a recovered registry',
     suggestion: suggest`find out more:  dcosctl check`,
   })
 

@@ -12,11 +12,11 @@ import { findLeader } from './find-leader.ts'
  */
 export const findMetronomeLeader = (ctx: ClusterContext) =>
   findLeader(ctx, {
-    async query(node) {
+    async queryNode(node) {
       const metronome = createNodeServiceHttpClient(ctx, node, 'metronome')
-      return { node, metronome, leads: await isMetronomeLeader(metronome) }
+      return { node, metronome, isLeader: await isMetronomeLeader(metronome) }
     },
-    isLeader: ({ leads }) => leads,
+    isLeader: ({ isLeader }) => isLeader,
     label: 'Metronome',
     suggestion: suggest`see why:  ${buildNodeLogsCommand('metronome')}`,
   })

@@ -40,10 +40,10 @@ export async function findNodeChanges(
   mayBePeer: (peer: NodeName) => boolean = () => true,
 ): Promise<NodeComparison | undefined> {
   const [currentRecord, storedRecords] = await Promise.all([fetchNodeRecord(ctx, node), readNodeRecords(ctx, node)])
-  const [withLatest, withEarlier] = storedRecords.map(storedRecord => compare(node, currentRecord, storedRecord, null))
-  if (hasUnexpectedChange(withLatest)) return withLatest
+  const [vsLatest, vsEarlier] = storedRecords.map(storedRecord => compare(node, currentRecord, storedRecord, null))
+  if (hasUnexpectedChange(vsLatest)) return vsLatest
   const peerComparison = await compareWithHealthyPeer(ctx, node, currentRecord, mayBePeer)
-  return [peerComparison, withEarlier].find(hasUnexpectedChange) ?? withLatest ?? peerComparison
+  return [peerComparison, vsEarlier].find(hasUnexpectedChange) ?? vsLatest ?? peerComparison
 }
 
 const maxPeersToQuery = 3
@@ -51,7 +51,7 @@ const maxPeersToQuery = 3
 async function compareWithHealthyPeer(
   ctx: ClusterContext,
   node: NodeName,
-  current: NodeRecord,
+  ownRecord: NodeRecord,
   mayBePeer: (peer: NodeName) => boolean,
 ): Promise<NodeComparison | undefined> {
   const masters = listMasterNames(ctx)
@@ -61,10 +61,10 @@ async function compareWithHealthyPeer(
   const peerQueries = candidatePeers
     .filter(candidate => candidate !== node && mayBePeer(candidate))
     .slice(0, maxPeersToQuery)
-    .map(peer => ({ peer, answer: fetchNodeRecord(ctx, peer).catch(() => undefined) }))
-  for (const { peer, answer } of peerQueries) {
-    const record = await answer
-    if (record?.isHealthy && record.services === current.services) return compare(node, current, record, peer)
+    .map(peer => ({ peer, pendingRecord: fetchNodeRecord(ctx, peer).catch(() => undefined) }))
+  for (const { peer, pendingRecord } of peerQueries) {
+    const record = await pendingRecord
+    if (record?.isHealthy && record.services === ownRecord.services) return compare(node, ownRecord, record, peer)
   }
   return undefined
 }

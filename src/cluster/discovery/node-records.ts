@@ -42,14 +42,14 @@ const readKey = async (stateFolder: string): Promise<string | undefined> =>
  */
 export async function fetchNodeRecord(ctx: ClusterContext, node: NodeName): Promise<NodeRecord> {
   const hmacKey = (ctx.stateFolder === undefined ? undefined : await readKey(ctx.stateFolder)) ?? temporaryKey
-  const hashSecret = (value: string) => createHmac('sha256', hmacKey).update(value).digest('hex').slice(0, 32)
+  const hashSecret = (secret: string) => createHmac('sha256', hmacKey).update(secret).digest('hex').slice(0, 32)
   await ctx.hosts.host(node)
   const script = buildNodeFactsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node))
   const output = await runAsRootOnNode(ctx, node, script, {
     purpose: 'reading its settings',
     runAs: 'root-if-allowed',
     timeoutMs,
-    maxBytes,
+    maxOutputBytes: maxBytes,
   })
   const address = ctx.nodes.get(node)?.address ?? node
   const facts = parseNodeFacts(output, address, hashSecret)
@@ -67,8 +67,8 @@ export async function readNodeRecords(
 ): Promise<readonly NodeRecord[]> {
   if (stateFolder === undefined) return []
   try {
-    const text = await readSmallFile(getRecordFile(stateFolder, node), 4 * maxBytes)
-    const records = z.array(nodeRecordSchema).parse(JSON.parse(text))
+    const recordsJson = await readSmallFile(getRecordFile(stateFolder, node), 4 * maxBytes)
+    const records = z.array(nodeRecordSchema).parse(JSON.parse(recordsJson))
     return records.filter(({ address }) => address === nodes.get(node)?.address)
   } catch {
     return []

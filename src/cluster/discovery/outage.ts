@@ -23,10 +23,10 @@ import { ZookeeperDownError } from './zookeeper-server.ts'
 /** No instance of a service leads. An election may be under way, so retry a little later. */
 export class NoLeaderError extends DcosctlError {
   /** The errors from instances that could not be asked. One of those instances may be the leader. */
-  readonly unasked: readonly unknown[]
+  readonly queryErrors: readonly unknown[]
   constructor(message: string, suggestion: Suggestion, queryErrors: readonly unknown[] = []) {
     super('REFUSED', { what: message, state: 'Nothing was changed.', next: [suggestion] })
-    this.unasked = queryErrors
+    this.queryErrors = queryErrors
   }
 }
 
@@ -40,7 +40,7 @@ const transientStatuses = [307, 404, 502, 503]
 
 export const isTransientOutage = (error: unknown): boolean =>
   (error instanceof AggregateError && error.errors.every(isTransientOutage)) ||
-  (error instanceof NoLeaderError && error.unasked.every(isTransientOutage)) ||
+  (error instanceof NoLeaderError && error.queryErrors.every(isTransientOutage)) ||
   outageErrorClasses.some(errorClass => error instanceof errorClass) ||
   (error instanceof UnexpectedResponseError && transientStatuses.includes(error.status))
 
@@ -52,7 +52,7 @@ export const provesServiceDown = (error: unknown): boolean =>
   error instanceof PortClosedError ||
   error instanceof ZookeeperDownError ||
   (error instanceof AggregateError && error.errors.every(provesServiceDown)) ||
-  (error instanceof NoLeaderError && error.unasked.every(provesServiceDown)) ||
+  (error instanceof NoLeaderError && error.queryErrors.every(provesServiceDown)) ||
   (error instanceof UnexpectedResponseError && !isLoginOrOtherServer(error))
 
 /** Returns true if the connection to the node or its port failed, so the service itself was never reached. */

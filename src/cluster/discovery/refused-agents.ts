@@ -63,8 +63,8 @@ export async function findRefusedAgents(
     if (disk?.refusal === undefined) return []
     const mayBeResources = /resource/i.test(disk.refusal) || disk.refusal.startsWith('Incompatible')
     const files = omitFalse<string>(agentSettingsFiles.attributes, mayBeResources && agentSettingsFiles.resources)
-    const remedy = suggest`on ${node}, undo that change:  sudo vi ${files}`
-    return [{ node, why: `${node} does not start: "${disk.refusal}"`, remedy }]
+    const suggestion = suggest`on ${node}, undo that change:  sudo vi ${files}`
+    return [{ node, why: `${node} does not start: "${disk.refusal}"`, remedy: suggestion }]
   })
 }
 

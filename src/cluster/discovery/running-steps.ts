@@ -67,15 +67,15 @@ export async function checkNoRunningSteps(
   outcomeIfUnknown: 'fail' | 'pass',
 ): Promise<CheckVerdict | undefined> {
   const { steps, unknown } = await findRunningSteps(ctx, nodes)
-  const wanted = 'no step that still runs'
+  const expectedText = 'no step that still runs'
   if (steps.length > 0) {
-    const saw = formatShortList(steps.map(formatRunningStep), '; ')
-    return { well: false, saw, wanted, remedy: runningStepsSuggestion }
+    const observedText = formatShortList(steps.map(formatRunningStep), '; ')
+    return { well: false, saw: observedText, wanted: expectedText, remedy: runningStepsSuggestion }
   }
   if (unknown.length === 0 || outcomeIfUnknown === 'pass') return undefined
   const nodeProblems = unknown.map(({ node, reason }) => ({
     node,
     message: `can't tell whether a step runs on ${node}: ${reason}`,
   }))
-  return { well: false, unknown: true, saw: formatNodeProblems(nodeProblems), wanted }
+  return { well: false, unknown: true, saw: formatNodeProblems(nodeProblems), wanted: expectedText }
 }

@@ -40,21 +40,21 @@ export async function findUnreachableAgents(
 ): Promise<readonly UnreachableAgent[]> {
   const { unreachable } = await fetchRegistry(await getMesosLeaderClient(ctx))
   if (unreachable.length === 0) return []
-  const [{ agents }, { known, storeError }] = await Promise.all([
+  const [{ agents }, { addressById, storeError }] = await Promise.all([
     fetchAgents(ctx),
     lookUpHostsCached(ctx, unreachable, ageIdentity),
   ])
   return unreachable.map(lostAgent => {
-    const address = known.get(lostAgent.id)
-    if (address === undefined || !isIpv4Address(address)) {
-      const unknown = storeError ?? 'no upgrade from this host and no signed backup names it'
-      return { ...lostAgent, host: { unknown }, newId: undefined }
+    const hostAddress = addressById.get(lostAgent.id)
+    if (hostAddress === undefined || !isIpv4Address(hostAddress)) {
+      const unknownHostReason = storeError ?? 'no upgrade from this host and no signed backup names it'
+      return { ...lostAgent, host: { unknown: unknownHostReason }, newId: undefined }
     }
-    const node = getAgentName(ctx, { id: lostAgent.id, address })
+    const node = getAgentName(ctx, { id: lostAgent.id, address: hostAddress })
     return {
       ...lostAgent,
-      host: { node, address },
-      newId: agents.find(agent => agent.standing === 'active' && agent.address === address)?.id,
+      host: { node, address: hostAddress },
+      newId: agents.find(agent => agent.standing === 'active' && agent.address === hostAddress)?.id,
     }
   })
 }
@@ -72,7 +72,7 @@ export const findUndrainedUnreachableAgents = async (
     .map(agent => ({ node: getLostAgentName(agent), id: agent.id }))
 
 interface HostLookup {
-  readonly known: ReadonlyMap<string, string>
+  readonly addressById: ReadonlyMap<string, string>
   /** The reason why the backups could not be read. */
   readonly storeError?: string
 }
@@ -94,14 +94,14 @@ async function lookUpHosts(
   lostAgents: readonly UnreachableOrGoneAgent[],
   identity: string | undefined,
 ): Promise<HostLookup> {
-  const known = await findAgentHostsInJournals(ctx)
-  const others = lostAgents.filter(({ id }) => !known.has(id))
-  if (others.length === 0) return { known }
+  const addressById = await findAgentHostsInJournals(ctx)
+  const others = lostAgents.filter(({ id }) => !addressById.has(id))
+  if (others.length === 0) return { addressById }
   try {
     const more = await withTimeLimit(storeTimeoutMs, findAgentHostsInBackups(ctx, others, identity), storeTimeoutError)
-    return { known: new Map([...known, ...more]) }
+    return { addressById: new Map([...addressById, ...more]) }
   } catch (error) {
-    return { known, storeError: errorMessage(error) }
+    return { addressById, storeError: errorMessage(error) }
   }
 }
 
@@ -142,11 +142,11 @@ const plannedAgents = z.object({
 async function findAgentHostsInJournals({ file }: ClusterContext): Promise<AddressesById> {
   const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
   const plannedChecks = runs.flatMap(run => ('state' in run ? listChecks(run.state.plan) : []))
-  const knownAgents = plannedChecks.flatMap(check => {
+  const plannedAgentList = plannedChecks.flatMap(check => {
     const baselineCheck = plannedAgents.safeParse(check).data
     return baselineCheck ? [...baselineCheck.baseline.agents, ...baselineCheck.baseline.otherAgents] : []
   })
-  return new Map(knownAgents.map(({ id, address }) => [id, address]))
+  return new Map(plannedAgentList.map(({ id, address }) => [id, address]))
 }
 
 /**

@@ -32,9 +32,9 @@ export async function updateAgentsNeedingAttention(
   try {
     const oldAgents = await readAgentsNeedingAttention(ctx)
     const removedNames = new Set(remove)
-    const agents = [...new Set([...oldAgents.filter(agentName => !removedNames.has(agentName)), ...add])]
-    if (agents.join() === oldAgents.join()) return
-    await watched.record(process.env, ctx.file.cluster.name, { at: new Date().toISOString(), agents })
+    const newAgents = [...new Set([...oldAgents.filter(agentName => !removedNames.has(agentName)), ...add])]
+    if (newAgents.join() === oldAgents.join()) return
+    await watched.record(process.env, ctx.file.cluster.name, { at: new Date().toISOString(), agents: newAgents })
   } catch (error) {
     process.emitWarning(`\`dcosctl status\` may not name all agents that need attention: ${errorMessage(error)}`)
   }

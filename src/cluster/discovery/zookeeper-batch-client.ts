@@ -20,14 +20,14 @@ interface BatchOptions {
  */
 export async function withBatchClient<T>(
   ctx: ClusterContext,
-  work: (client: BatchClient) => Promise<T>,
+  useClient: (client: BatchClient) => Promise<T>,
   { masters = listMasterNames(ctx), signal, ...overrides }: BatchOptions = {},
 ): Promise<T> {
   const client = await openBatchClient({ ...(await buildZookeeperConnectionOptions(ctx, masters)), ...overrides })
   const dropConnection = () => client.drop('dcosctl was told to stop')
   signal?.addEventListener('abort', dropConnection)
   try {
-    return await work(client)
+    return await useClient(client)
   } finally {
     signal?.removeEventListener('abort', dropConnection)
     await client.close()

@@ -21,16 +21,16 @@ export async function fetchZookeeperMembers(
   ctx: ZookeeperQueryContext,
   memberNames: readonly NodeName[],
 ): Promise<readonly ZookeeperMemberStatus[]> {
-  const probes = await Promise.all(memberNames.map(async name => ({ name, state: await probeServer(ctx, name) })))
-  const leaderState = probes.map(({ state }) => state).find(state => 'mode' in state && isLeaderMode(state.mode))
+  const probes = await Promise.all(memberNames.map(async name => ({ name, probe: await probeServer(ctx, name) })))
+  const leaderState = probes.map(({ probe }) => probe).find(state => 'mode' in state && isLeaderMode(state.mode))
   const leaderZxid = leaderState && 'zxid' in leaderState ? leaderState.zxid : 0n
   return Promise.all(
-    probes.map(async ({ name, state }): Promise<ZookeeperMemberStatus> => {
-      if ('mode' in state && isLeaderMode(state.mode)) return { name, state: 'leads' }
-      const currentState = 'reason' in state ? state : await probeServer(ctx, name)
+    probes.map(async ({ name, probe }): Promise<ZookeeperMemberStatus> => {
+      if ('mode' in probe && isLeaderMode(probe.mode)) return { name, state: 'leads' }
+      const currentState = 'reason' in probe ? probe : await probeServer(ctx, name)
       if ('reason' in currentState) return { name, ...currentState }
-      const mayObserve = currentState.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
-      if (currentState.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayObserve)
+      const mayBeObserver = currentState.mode === 'observer' && !getClusterKindAdapter(ctx).knowsAllServers(ctx)
+      if (currentState.mode !== (isObserver(ctx, name) ? 'observer' : 'follower') && !mayBeObserver)
         return { name, state: 'out', reason: currentState.mode }
       return { name, state: hasFollowerCaughtUp(currentState.zxid, leaderZxid) ? 'in-sync' : 'behind' }
     }),

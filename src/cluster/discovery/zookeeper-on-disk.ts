@@ -72,10 +72,10 @@ export async function probeQuorumAndReadOnlyMode(
   } catch (error) {
     const probeErrors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const maybeUpNodes = listMasterNames(ctx).filter((_, index) => !provesServiceDown(probeErrors[index]))
-    const errors = probeErrors.filter(reason => !provesServiceDown(reason))
+    const inconclusiveErrors = probeErrors.filter(probeError => !provesServiceDown(probeError))
     return {
-      quorum: containsQuorum(listZookeeperVoters(ctx), maybeUpNodes) ? { errors } : 'none',
-      isReadOnly: probeErrors.some(reason => reason instanceof ReadOnlyModeError),
+      quorum: containsQuorum(listZookeeperVoters(ctx), maybeUpNodes) ? { errors: inconclusiveErrors } : 'none',
+      isReadOnly: probeErrors.some(probeError => probeError instanceof ReadOnlyModeError),
     }
   }
 }
@@ -86,12 +86,12 @@ export async function probeQuorumAndReadOnlyMode(
  */
 async function readMemberFromDisk(
   host: Host,
-  server: ZookeeperServerSettings,
+  settings: ZookeeperServerSettings,
 ): Promise<{ readonly epoch: number; readonly lastZxid: bigint }> {
   const { stdout, ...result } = await host.run(listEpochsAndDataFilesScript, {
     purpose: "listing ZooKeeper's files",
-    runAs: server,
-    variables: getDataFolderVariables(server),
+    runAs: settings,
+    variables: getDataFolderVariables(settings),
     timeoutMs: scriptTimeoutMs,
   })
   const outputLines = stdout.split('\n')
@@ -101,8 +101,8 @@ async function readMemberFromDisk(
     outputLines.flatMap(line => (line.startsWith(`${linePrefix} `) ? [line.slice(linePrefix.length + 1)] : []))
   const { snapshots, logs } = parseDataFileNames([...getValues('snapshot'), ...getValues('log')])
   const newest = snapshots.at(-1)
-  if (!newest && logs.length === 0) throw new OperationError(`${host.name} has no ZooKeeper data in ${server.root}`)
-  const loggedZxid = await findLastLoggedZxid(host, server, logs)
+  if (!newest && logs.length === 0) throw new OperationError(`${host.name} has no ZooKeeper data in ${settings.root}`)
+  const loggedZxid = await findLastLoggedZxid(host, settings, logs)
   const lastZxid = maxZxid(loggedZxid ?? 0n, newest?.zxid ?? 0n)
   return { epoch: Number(getValues('currentEpoch')[0] ?? lastZxid >> 32n), lastZxid }
 }

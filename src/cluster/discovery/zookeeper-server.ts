@@ -46,8 +46,8 @@ export class ZookeeperUnaskableError extends NodeError {}
  * @throws ZookeeperDownError, ZookeeperHangsUpError, and errors of the connection to the node
  */
 export async function fetchZookeeperState(ctx: ZookeeperQueryContext, node: NodeName): Promise<ZookeeperServerState> {
-  const state = await fetchZookeeperStateEvenIfReadOnly(ctx, node)
-  if (state.mode !== 'read-only') return state
+  const serverState = await fetchZookeeperStateEvenIfReadOnly(ctx, node)
+  if (serverState.mode !== 'read-only') return serverState
   const message = `ZooKeeper on ${node} is read-only, because it has no quorum`
   throw new ReadOnlyModeError(node, { what: message, next: [quorumSuggestion] })
 }
@@ -102,11 +102,11 @@ async function sendFourLetterWord<T>(
 /** Converts an error of the ZooKeeper client into one that names the node, which the client does not know. */
 function toNodeError(node: NodeName, error: unknown): NodeError {
   if (error instanceof NodeError) return error
-  const refusal = findRefusal(error)
-  if (refusal)
+  const tlsRefusal = findRefusal(error)
+  if (tlsRefusal)
     return new ZookeeperUnaskableError(node, {
-      what: `ZooKeeper on ${node} can't be asked: ${refusal.message}`,
-      next: [refusal.remedy],
+      what: `ZooKeeper on ${node} can't be asked: ${tlsRefusal.message}`,
+      next: [tlsRefusal.remedy],
     })
   if (error instanceof FourLetterWordRefusedError)
     return new NodeError(node, {
@@ -139,12 +139,12 @@ async function findHiddenLeaderState(
   node: NodeName,
 ): Promise<ZookeeperServerState | undefined> {
   const setup = ctx.setupAtLogin?.get(node)
-  const port = setup?.servers.find(({ id }) => id === setup.myid)?.quorumPort
-  if (!setup || port === undefined || getZookeeperProperty(setup, 'leaderServes') !== 'no') return undefined
+  const quorumPort = setup?.servers.find(({ id }) => id === setup.myid)?.quorumPort
+  if (!setup || quorumPort === undefined || getZookeeperProperty(setup, 'leaderServes') !== 'no') return undefined
   const scriptOptions = {
     purpose: 'checking whether it leads',
     runAs: 'login',
-    variables: { port },
+    variables: { port: quorumPort },
     timeoutMs: 10_000,
   } as const
   if ((await (await ctx.hosts.host(node)).run(listensScript, scriptOptions)).exit !== 0) return undefined
@@ -159,6 +159,6 @@ async function findHiddenLeaderState(
 
 /** Tells a script where a ZooKeeper server keeps its data. */
 export function getDataFolderVariables(serverSettings: ZookeeperServerSettings): ScriptVariables {
-  const { root, dataDir, dataLogDir, logRoot } = serverSettings
-  return { root, dataDir, dataLogDir, logRoot }
+  const { root, dataDir, dataLogDir, logDataFolder } = serverSettings
+  return { root, dataDir, dataLogDir, logRoot: logDataFolder }
 }

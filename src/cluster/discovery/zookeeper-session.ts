@@ -37,11 +37,11 @@ export async function loginToAnyMaster(ctx: ClusterContext, masters: readonly No
 /** To open a session is a write, even for a command that only reads. @throws DcosctlError REFUSED */
 function refuseIfWriteEndsQuorum(ctx: ClusterContext): void {
   const memberNames = listMasterNames(ctx)
-  const endingMembers = memberNames.filter(memberName => ctx.setupAtLogin?.get(memberName)?.endsAtNextWrite)
-  const survivingMembers = memberNames.filter(memberName => !endingMembers.includes(memberName))
-  if (endingMembers.length === 0 || containsQuorum(listZookeeperVoters(ctx), survivingMembers)) return
+  const crashingMembers = memberNames.filter(memberName => ctx.setupAtLogin?.get(memberName)?.endsAtNextWrite)
+  const survivingMembers = memberNames.filter(memberName => !crashingMembers.includes(memberName))
+  if (crashingMembers.length === 0 || containsQuorum(listZookeeperVoters(ctx), survivingMembers)) return
   throw refusedError(
-    `ZooKeeper on ${endingMembers.join(', ')} can't create its log in version-2, and would end at the next write, even at a new session.`,
+    `ZooKeeper on ${crashingMembers.join(', ')} can't create its log in version-2, and would end at the next write, even at a new session.`,
     suggest`see how to repair the folders:  dcosctl check members-can-lead`,
   )
 }
@@ -61,7 +61,7 @@ export async function buildZookeeperConnectionOptions(ctx: ClusterContext, maste
   // Try diverged members last: they may lack the lock, or the znodes that a restore compares with.
   const sortedMasters = masters.toSorted((a, b) => Number(isKnownDiverged(ctx, a)) - Number(isKnownDiverged(ctx, b)))
   return {
-    dial: sortedMasters.map(name => ({
+    endpoints: sortedMasters.map(name => ({
       name,
       async connect(timeoutMs: number) {
         const socket = await openZookeeperSocket(ctx, name, timeoutMs)
@@ -114,12 +114,12 @@ export async function openSessionOrReportTunnelFailure<T>(
 /** Runs `work` with a new session, and closes that afterwards. */
 export async function withZookeeperSession<T>(
   ctx: ClusterContext,
-  work: (session: ZookeeperSession) => Promise<T>,
+  useSession: (session: ZookeeperSession) => Promise<T>,
   options: Partial<Pick<SessionOptions, 'chroot' | 'triesEachServerOnce'>> = {},
 ): Promise<T> {
   const session = await openNewSession(ctx, options)
   try {
-    return await work(session)
+    return await useSession(session)
   } finally {
     await session.close()
   }

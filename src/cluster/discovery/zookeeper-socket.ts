@@ -34,13 +34,13 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
   const { port, hostNames, connect, connectOtherWay } = clientEndpoint
   const { tls } = ctx.file.zookeeper
   const hangUpError = () => hangsUpError(node, clientEndpoint)
-  async function open(dial: typeof connect, limitMs: number): Promise<Duplex> {
-    const plainSocket = await dial(limitMs).catch((error: unknown) =>
+  async function open(connectSocket: typeof connect, timeLimitMs: number): Promise<Duplex> {
+    const plainSocket = await connectSocket(timeLimitMs).catch((error: unknown) =>
       Promise.reject(wasResetAtOnce(error) ? hangUpError() : error),
     )
     try {
       assertPortFitsTlsSetting(ctx, node, port)
-      return tls ? await wrapInTls(plainSocket, tls, hostNames, limitMs) : plainSocket
+      return tls ? await wrapInTls(plainSocket, tls, hostNames, timeLimitMs) : plainSocket
     } catch (error) {
       plainSocket.on('error', () => {}).destroy()
       throw error instanceof TlsHangUpError ? hangUpError() : error
@@ -50,9 +50,9 @@ export async function openZookeeperSocket(ctx: SocketContext, node: NodeName, ti
   function reopen(): Promise<Duplex> {
     // Beside a server that listens on one address, another one may have the same port.
     const setup = ctx.setupAtLogin?.get(node)
-    const isBound = (port === setup?.secureClientPort ? setup.secureClientHost : setup?.clientHost) !== undefined
+    const isBoundToHost = (port === setup?.secureClientPort ? setup.secureClientHost : setup?.clientHost) !== undefined
     // Only the usual way proves by a refusal that the server has stopped meanwhile.
-    return connectOtherWay && !isBound ? open(connectOtherWay, timeoutMs / 4).catch(openDefault) : openDefault()
+    return connectOtherWay && !isBoundToHost ? open(connectOtherWay, timeoutMs / 4).catch(openDefault) : openDefault()
   }
   const firstSocket = await openDefault().catch((error: unknown) => {
     if (error instanceof ZookeeperHangsUpError) return reopen()

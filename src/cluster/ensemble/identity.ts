@@ -60,17 +60,17 @@ export async function verifyMemberIdentity(
   host: Host,
   expectedMember: EnsembleMember,
   members: readonly EnsembleMember[],
-  inspectAs: InspectionUser,
+  inspectionUser: InspectionUser,
 ): Promise<InspectedMemberHost> {
   const buildRefusal = (message: string, ...suggestions: readonly (Suggestion | false)[]) =>
     new DcosctlError('REFUSED', { what: message, state: 'Nothing was changed on it.', next: omitFalse(...suggestions) })
   const renewSuggestion = prefixSuggestion('if the ensemble has changed, ', suggestRenewingMembers(expectedMember))
   const scriptOptions: RunScriptOptions = {
     purpose: "following the links to ZooKeeper's files",
-    runAs: inspectAs === 'root' ? { user: expectedMember.runAs } : inspectAs,
+    runAs: inspectionUser === 'root' ? { user: expectedMember.runAs } : inspectionUser,
     timeoutMs: 30_000,
   }
-  const inspection = await inspectMember(host, expectedMember, inspectAs).catch(async (error: unknown) => {
+  const inspection = await inspectMember(host, expectedMember, inspectionUser).catch(async (error: unknown) => {
     if (!(error instanceof UnreadableZookeeperSettingsError)) throw error
     const repairCommand = error.path && (await findPendingLinkCommand(host, error.path, scriptOptions))
     if (repairCommand)
@@ -81,7 +81,7 @@ export async function verifyMemberIdentity(
       )
     throw buildRefusal(
       `The machine that answers as ${expectedMember.name} can't be identified: ${error.message}.`,
-      inspectAs === 'login' &&
+      inspectionUser === 'login' &&
         'let the login user read zoo.cfg and myid: the sudo password is sent only to the right machine',
       error instanceof UnreadableDynamicConfigError
         ? `if that file has moved, as after an upgrade, correct dynamicConfigFile in ${expectedMember.config} there`
@@ -95,10 +95,10 @@ export async function verifyMemberIdentity(
   const isSameEnsemble = async () =>
     pendingEdit !== undefined ||
     (addresses.length > 0 && listKnownServers(inspection, members).length > members.length / 2) ||
-    (process !== undefined && runsAsBeforeEdit(host, inspectAs, process, expectedMember, inspection))
+    (process !== undefined && runsAsBeforeEdit(host, inspectionUser, process, expectedMember, inspection))
   const activeSetup = pendingEdit ? { ...inspection, clientPort: expectedMember.clientPort } : inspection
   const mismatches = omitFalse(
-    ...(await compareWithMember(host, inspectAs, expectedMember, activeSetup)),
+    ...(await compareWithMember(host, inspectionUser, expectedMember, activeSetup)),
     settingsDifference !== undefined && !(await isSameEnsemble()) && settingsDifference,
     // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
     addresses.length > 0 &&
@@ -119,12 +119,12 @@ export async function verifyMemberIdentity(
 export async function verifyAddressOfChangingMember(
   host: Host,
   member: EnsembleMember,
-  inspectAs: InspectionUser,
+  inspectionUser: InspectionUser,
 ): Promise<InspectedMemberHost | undefined> {
-  const { addresses } = await listZookeeperProcesses(host, inspectAs)
+  const { addresses } = await listZookeeperProcesses(host, inspectionUser)
   if (addresses.length > 0 && !addresses.includes(member.address))
     throw refusedError(
       `The machine that answers as ${member.name} has the address ${addresses.join(' ')}, not ${member.address}.`,
     )
-  return inspectMember(host, member, inspectAs).catch(ignoreUnreadable)
+  return inspectMember(host, member, inspectionUser).catch(ignoreUnreadable)
 }

@@ -85,11 +85,11 @@ const timeoutMs = 30_000
 
 export const listZookeeperProcesses = async (
   host: Host,
-  inspectAs: InspectionUser,
+  inspectionUser: InspectionUser,
 ): Promise<ZookeeperProcessesOnHost> =>
   parseZookeeperProcesses(
     await runScriptOrThrow(host, 'looking for ZooKeeper', zookeeperProcessesScript, {
-      runAs: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
+      runAs: inspectionUser === 'root' ? 'root-if-allowed' : inspectionUser,
       timeoutMs,
     }),
   )
@@ -100,7 +100,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
   /** Makes a path from the settings absolute. */
   resolvePath(settingName: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
   /** Set if the process is known to run as this member, whatever its settings say now. */
-  readonly runsAs?: EnsembleMember | undefined
+  readonly knownMember?: EnsembleMember | undefined
 }
 
 /**
@@ -110,7 +110,7 @@ interface Source extends Pick<ZookeeperProcess, 'user' | 'config'> {
 async function readInstallation(
   host: Host,
   inspectAs: InspectionUser,
-  { user, config, process, unit, resolvePath, runsAs }: Source,
+  { user, config, process, unit, resolvePath, knownMember }: Source,
 ): Promise<ZookeeperSetup> {
   const options = {
     purpose: "reading ZooKeeper's settings",
@@ -129,13 +129,13 @@ async function readInstallation(
     )
   }
   const readSettings = async (configPath: string) =>
-    parseZooCfg((await (runsAs ? readFile(configPath).catch(ignoreUnreadable) : readFile(configPath))) ?? '')
+    parseZooCfg((await (knownMember ? readFile(configPath).catch(ignoreUnreadable) : readFile(configPath))) ?? '')
   const settings = await readSettings(config)
   const getPath = (settingName: Parameters<typeof resolvePath>[0]) => {
     const configuredPath = settings.get(settingName)
     return configuredPath ? resolvePath(settingName, configuredPath) : undefined
   }
-  const { dataDir, dataLogDir } = runsAs ?? { dataDir: getPath('dataDir'), dataLogDir: getPath('dataLogDir') }
+  const { dataDir, dataLogDir } = knownMember ?? { dataDir: getPath('dataDir'), dataLogDir: getPath('dataLogDir') }
   const dynamicConfig = getPath('dynamicConfigFile')
   if (dataDir === undefined) throw new UnreadableZookeeperSettingsError(`${config} names no dataDir`)
   const dataFolders = [dataDir, dataLogDir ?? dataDir]
@@ -152,8 +152,8 @@ async function readInstallation(
         : error
     })
   const listedServers = parseZooCfgServers(dynamicConfig === undefined ? settings : await readDynamic(dynamicConfig))
-  const isStandalone = runsAs
-    ? runsAs.id === undefined
+  const isStandalone = knownMember
+    ? knownMember.id === undefined
     : listedServers.length <= 1 && settings.get('standaloneEnabled') !== 'false'
   const myid = isStandalone ? undefined : Number.parseInt(await readMyid(), 10)
   if (Number.isNaN(myid)) throw new UnreadableZookeeperSettingsError(`${dataDir}/myid holds no number`)
@@ -180,7 +180,7 @@ async function readInstallation(
     secureClientHost: secureClientHost && !isWildcardAddress(secureClientHost) ? secureClientHost : undefined,
     properties:
       process &&
-      (await readJvmSystemProperties(process, path => readFile(resolve(process.folder, path))).catch(ignoreUnreadable)),
+      (await readJvmSystemProperties(process, path => readFile(resolve(process.cwd, path))).catch(ignoreUnreadable)),
     privatePath,
     endsAtNextWrite,
   }
@@ -192,15 +192,15 @@ async function readInstallation(
  */
 export const readSetupOfProcess = (
   host: Host,
-  inspectAs: InspectionUser,
+  inspectionUser: InspectionUser,
   process: ZookeeperProcess,
-  runsAs?: EnsembleMember,
+  knownMember?: EnsembleMember,
 ): Promise<ZookeeperSetup> =>
-  readInstallation(host, inspectAs, {
+  readInstallation(host, inspectionUser, {
     ...process,
     process,
-    runsAs,
-    resolvePath: (_, configuredPath) => resolve(process.folder, configuredPath),
+    knownMember,
+    resolvePath: (_, configuredPath) => resolve(process.cwd, configuredPath),
   })
 
 export interface InspectedMemberHost extends ZookeeperSetup {
@@ -219,25 +219,25 @@ export interface InspectedMemberHost extends ZookeeperSetup {
 export async function inspectMember(
   host: Host,
   member: EnsembleMember,
-  inspectAs: InspectionUser = 'root',
+  inspectionUser: InspectionUser = 'root',
 ): Promise<InspectedMemberHost> {
-  const { addresses, processes } = await listZookeeperProcesses(host, inspectAs)
+  const { addresses, processes } = await listZookeeperProcesses(host, inspectionUser)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
   const knownPaths = { dataDir, dataLogDir, dynamicConfigFile: undefined }
   const resolvePath: Source['resolvePath'] = (settingName, configuredPath) =>
     (!configuredPath.startsWith('/') && knownPaths[settingName]) || resolve(config, '..', configuredPath)
-  const mismatches: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
+  const unmatched: { process: ZookeeperProcess; setup: ZookeeperSetup | UnreadableZookeeperSettingsError }[] = []
   for (const process of processes.filter(serverProcess => serverProcess.user === user)) {
-    const setup = await readSetupOfProcess(host, inspectAs, process).catch(keepUnreadable)
-    if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) mismatches.push({ process, setup })
-    else return { ...((await followEdit(host, inspectAs, member, process, setup)) ?? setup), addresses, process }
+    const setup = await readSetupOfProcess(host, inspectionUser, process).catch(keepUnreadable)
+    if (setup instanceof Error || !hasClientPort(setup, member.clientPort)) unmatched.push({ process, setup })
+    else return { ...((await followEdit(host, inspectionUser, member, process, setup)) ?? setup), addresses, process }
   }
-  for (const { process, setup } of mismatches) {
-    const runningSetup = await followEdit(host, inspectAs, member, process, setup)
+  for (const { process, setup } of unmatched) {
+    const runningSetup = await followEdit(host, inspectionUser, member, process, setup)
     if (runningSetup) return { ...runningSetup, addresses, process }
   }
   const otherUser = processes.find(server => server.user !== user && server.config === config)?.user
-  const diskSetup = await readInstallation(host, inspectAs, { user, config, unit: member.unit, resolvePath })
+  const diskSetup = await readInstallation(host, inspectionUser, { user, config, unit: member.unit, resolvePath })
   return { ...diskSetup, addresses, process: undefined, otherUser }
 }
 
@@ -249,23 +249,23 @@ async function followEdit(
   process: ZookeeperProcess,
   setup: ZookeeperSetup | UnreadableZookeeperSettingsError,
 ): Promise<ZookeeperSetup | undefined> {
-  const pendingEdit =
+  const mismatchText =
     setup instanceof Error ? setup.message : (await compareWithMember(host, inspectAs, member, setup)).join('; ')
   const diskSetup = setup instanceof Error ? { dynamicConfig: setup.path } : setup
-  if (pendingEdit === '' || !(await runsAsBeforeEdit(host, inspectAs, process, member, diskSetup))) return undefined
-  return { ...(await readSetupOfProcess(host, inspectAs, process, member)), pendingEdit }
+  if (mismatchText === '' || !(await runsAsBeforeEdit(host, inspectAs, process, member, diskSetup))) return undefined
+  return { ...(await readSetupOfProcess(host, inspectAs, process, member)), pendingEdit: mismatchText }
 }
 
 /** Returns how the id, folders and port differ from the cluster file. A link may lead to a folder, as after an upgrade. */
 export async function compareWithMember(
   host: Host,
-  inspectAs: InspectionUser,
+  inspectionUser: InspectionUser,
   { id, runAs: user, clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
   setup: ZookeeperSetup,
 ): Promise<readonly string[]> {
   const options = {
     purpose: "following the links to ZooKeeper's files",
-    runAs: inspectAs === 'root' ? { user } : inspectAs,
+    runAs: inspectionUser === 'root' ? { user } : inspectionUser,
     timeoutMs,
   }
   const findFolderMismatch = async (key: 'dataDir' | 'dataLogDir', ours: string) =>

@@ -28,19 +28,19 @@ export async function findPrivatePath(
 
 /** Returns the position of the first path, or -1. Of the mounts above a path, the deepest decides. */
 export function findPathBelowPrivateMount(mountsOutput: string): number {
-  const { value, values } = parseKeyValues(mountsOutput)
+  const { value, getValues } = parseKeyValues(mountsOutput)
   const resolveLinks = (path: string) => value(`real ${path}`) ?? path
-  const bindMounts = [...values('BindPaths'), ...values('BindReadOnlyPaths')]
+  const bindMounts = [...getValues('BindPaths'), ...getValues('BindReadOnlyPaths')]
     .flatMap(bindPathsText => bindPathsText.split(' ').filter(Boolean))
     .map(bindSpec => {
-      const [sourcePath = '', target = sourcePath] = bindSpec.replace(/^-/, '').split(':').map(resolveLinks)
-      return { target, isPrivate: sourcePath !== target }
+      const [sourcePath = '', mountPath = sourcePath] = bindSpec.replace(/^-/, '').split(':').map(resolveLinks)
+      return { target: mountPath, isPrivate: sourcePath !== mountPath }
     })
-  const privateTempFolders = values('PrivateTmp').some(privateTmp => privateTmp !== 'no') ? ['/tmp', '/var/tmp'] : []
+  const privateTempFolders = getValues('PrivateTmp').some(privateTmp => privateTmp !== 'no') ? ['/tmp', '/var/tmp'] : []
   const sortedMounts = [...bindMounts, ...privateTempFolders.map(target => ({ target, isPrivate: true }))].toSorted(
     (a, b) => b.target.length - a.target.length,
   )
-  return values('path').findIndex(
+  return getValues('path').findIndex(
     path => sortedMounts.find(({ target }) => `${path}/`.startsWith(`${target}/`))?.isPrivate,
   )
 }

@@ -19,7 +19,7 @@ export interface ZookeeperProcess extends JvmStart {
   /** Set if it is seen to have no log open, as before its first write. */
   readonly hasNoLog?: true
   /** The process's working directory, which is the base for relative paths in its settings. */
-  readonly folder: string
+  readonly cwd: string
   readonly config: string
   readonly classPathVariable?: string | undefined
   /** The server's systemd unit, if that unit runs nothing else. */
@@ -40,10 +40,10 @@ export function parseZookeeperProcesses(output: string): ZookeeperProcessesOnHos
 
 /** From 3.10 on, zkServer.sh passes the class path in the environment. */
 export function listClassPath({
-  command,
+  argv,
   classPathVariable,
-}: Pick<ZookeeperProcess, 'command' | 'classPathVariable'>): readonly string[] {
-  const given = command.findLast((_, index) => ['-cp', '-classpath', '--class-path'].includes(command[index - 1] ?? ''))
+}: Pick<ZookeeperProcess, 'argv' | 'classPathVariable'>): readonly string[] {
+  const given = argv.findLast((_, index) => ['-cp', '-classpath', '--class-path'].includes(argv[index - 1] ?? ''))
   return (given ?? classPathVariable)?.split(':') ?? []
 }
 
@@ -53,33 +53,33 @@ const sharedUnits = /^(rc-local\.|cloud-|user@|dcosctl-)/
 
 function parseProcess(line: string): readonly ZookeeperProcess[] {
   const [pid = '', parentPid, ...fields] = line.split(' ')
-  const [user, commandLine, cwd, starter = '', unit = '', shown = '', variables = '', traits = ''] = fields.map(field =>
+  const [user, commandLine, cwd, starter = '', unit = '', shown = '', environ = '', traits = ''] = fields.map(field =>
     Buffer.from(field, 'base64').toString().trim(),
   )
   if (!/^\d+$/.test(pid) || !user || !commandLine || unit.startsWith('dcosctl-drill-')) return []
-  const command = commandLine.replace(/\0$/, '').split('\0')
+  const argv = commandLine.replace(/\0$/, '').split('\0')
   const mainPid = /^MainPID=(\d+)/m.exec(shown)?.[1]
   const hasLauncherParent = parentPid === '1' || launchers.test(starter)
   // Match the unit's name too, since systemd knows no main pid for an init script. A transient unit doesn't count: it
   // is gone once stopped.
   const unitRunsServer = mainPid === pid || (mainPid === parentPid && hasLauncherParent) || /zookeeper|zk/i.test(unit)
   const hasOwnUnit = unitRunsServer && !sharedUnits.test(unit) && !shown.includes('Transient=yes')
-  const folder = cwd || '/'
+  const workingDir = cwd || '/'
   const { CLASSPATH: classPathVariable, ...environment } = Object.fromEntries(
-    variables.split('\0').map(variable => variable.split(/=(.*)/s, 2)),
+    environ.split('\0').map(variable => variable.split(/=(.*)/s, 2)),
   )
   return [
     {
       pid: Number(pid),
       user,
-      command,
+      argv,
       environment,
       classPathVariable,
       isJava8: traits.includes('java8'),
       hasOwnMounts: traits.includes('mounts'),
       ...(traits.includes('idle') && { hasNoLog: true }),
-      folder,
-      config: resolve(folder, command.at(-1) ?? ''),
+      cwd: workingDir,
+      config: resolve(workingDir, argv.at(-1) ?? ''),
       unit: hasOwnUnit ? unit : undefined,
       supervisor: hasOwnUnit || hasLauncherParent ? undefined : starter,
     },

@@ -13,7 +13,7 @@ export const runsAsBeforeScript = readScript(import.meta, 'scripts/runs-as-befor
  */
 export async function runsAsBeforeEdit(
   host: Host,
-  inspectAs: 'root' | 'login',
+  inspectionUser: 'root' | 'login',
   { pid, config }: ZookeeperProcess,
   { clientPort, dataDir, dataLogDir = dataDir }: EnsembleMember,
   diskSetup: { readonly dynamicConfig?: string | undefined; readonly dataDir?: string; readonly dataLogDir?: string },
@@ -24,7 +24,7 @@ export async function runsAsBeforeEdit(
   ]
   const { stdout } = await host.run(runsAsBeforeScript, {
     purpose: 'looking at what ZooKeeper has open',
-    runAs: inspectAs === 'root' ? 'root-if-allowed' : inspectAs,
+    runAs: inspectionUser === 'root' ? 'root-if-allowed' : inspectionUser,
     variables: { pid, clientPort, dataLogDir, config, dynamicConfig: diskSetup.dynamicConfig ?? config },
     args: mismatchedFolders,
     timeoutMs: 30_000,

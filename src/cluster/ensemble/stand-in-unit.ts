@@ -23,22 +23,22 @@ const installUnitScript = readScript(import.meta, 'scripts/install-unit.sh')
 export async function installUnitForHandStartedServer(
   host: Host,
   member: EnsembleMember,
-  config: string,
+  configPath: string,
   pid: number | undefined,
 ): Promise<void> {
   const { clientPort, runAs, dataDir, start = '' } = member
-  const variables = {
+  const scriptVariables = {
     unit: getStandInUnitName(clientPort),
     user: runAs,
     dataDir,
     file: getMemberStartScriptPath(member),
-    beginning: withVariables(waitOrStartScript, { config, dataDir }),
+    beginning: withVariables(waitOrStartScript, { config: configPath, dataDir }),
     pid: pid ?? '',
     start,
   }
   await runScriptOrThrow(host, 'writing a unit for ZooKeeper', installUnitScript, {
     runAs: 'root',
-    variables,
+    variables: scriptVariables,
     timeoutMs: 120_000,
   })
 }

@@ -6,7 +6,7 @@ import { runScriptOrThrow } from '../../clients/ssh/run-or-throw.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 
 interface DataDisk {
-  readonly mount: string
+  readonly mountPoint: string
   readonly kib: number
   readonly freeKib: number
 }
@@ -14,7 +14,7 @@ interface DataDisk {
 export interface MemberDiskAndClock {
   /** The disk of dataDir, then the disk of dataLogDir. */
   readonly disks: readonly DataDisk[]
-  readonly snapshots: number
+  readonly snapshotCount: number
   /** The size of the newest snapshot. */
   readonly snapshotBytes: number
   /** A folder problem that would keep a restore from replacing the data, with a suggested fix. */
@@ -43,12 +43,12 @@ export async function measureMemberDiskAndClock(
   const memberTimeMs = Number(/^time (\d+)$/m.exec(output)?.[1])
   const [, snapshotCount, snapshotBytes] = /^snapshots (\d+) (\d+)$/m.exec(output) ?? []
   return {
-    disks: [...output.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, totalKib, freeKib, mount = '']) => ({
-      mount,
+    disks: [...output.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, totalKib, freeKib, mountPoint = '']) => ({
+      mountPoint,
       kib: Number(totalKib),
       freeKib: Number(freeKib),
     })),
-    snapshots: Number(snapshotCount),
+    snapshotCount: Number(snapshotCount),
     snapshotBytes: Number(snapshotBytes),
     badFolder: /^bad (.+)$/m.exec(output)?.[1],
     isPurgedByCron: /^cron$/m.test(output),

@@ -28,14 +28,14 @@ export const doesAgentAnswer = (ctx: ClusterContext, node: NodeName): Promise<bo
 
 /** Passes once the agent is registered again and has kept its id; a drained one stays drained. */
 export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node, id, asksAgent }, ctx) => {
-  const wanted = 'active in Mesos with its old id'
+  const expectedText = 'active in Mesos with its old id'
   const { agents } = await fetchAgents(ctx)
   const listedAgent = agents.find(agent => getAgentName(ctx, agent) === node)
   if (!listedAgent || listedAgent.standing === 'not active') {
     return {
       well: false,
       saw: `${node} is ${listedAgent ? 'registered but not active' : 'not registered'} (${describeAgentAbsence(ctx, node)})`,
-      wanted,
+      wanted: expectedText,
       remedy: suggestUnitRestart(node, 'agent'),
     }
   }
@@ -44,15 +44,15 @@ export const agentRegisteredCheck: GateCheck<'agent-registered'> = async ({ node
     return {
       well: false,
       saw: `Mesos lists ${node}, but its agent does not answer`,
-      wanted,
+      wanted: expectedText,
       remedy: suggestUnitRestart(node, 'agent'),
     }
   resetAgentUnreachableTimer(ctx, node)
-  if (listedAgent.id === id) return { well: true, saw: `${listedAgent.standing}, ${id}`, wanted }
+  if (listedAgent.id === id) return { well: true, saw: `${listedAgent.standing}, ${id}`, wanted: expectedText }
   return {
     well: false,
     saw: `${node} is ${listedAgent.standing}, but with the new id ${listedAgent.id}: its tasks are lost`,
-    wanted,
+    wanted: expectedText,
     remedy: suggest`to accept that:  ${gateOverrideCommandTemplate}`,
   }
 }
@@ -78,25 +78,25 @@ export const reinstalledAgentJoinedCheck: GateCheck<'agent-joined'> = async ({ n
  * learns that its tasks have ended, so none replaces them (MESOS-9739).
  */
 export const agentNotAwaitingReregistrationCheck: GateCheck<'agent-not-awaited'> = async ({ id }, ctx) => {
-  const wanted = 'unreachable, ten minutes after the change of leader'
+  const expectedText = 'unreachable, ten minutes after the change of leader'
   const { agents } = await fetchAgents(ctx)
   return agents.some(agent => agent.id === id && isAwaitingReregistration(agent))
-    ? { well: false, saw: 'the new leader still waits for it', wanted }
-    : { well: true, saw: 'it does not', wanted }
+    ? { well: false, saw: 'the new leader still waits for it', wanted: expectedText }
+    : { well: true, saw: 'it does not', wanted: expectedText }
 }
 
-export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, id, is: wanted }, ctx) => {
+export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, id, is: expectedState }, ctx) => {
   const leaderClient = await getMesosLeaderClient(ctx)
   const agentStanding = (await fetchRegisteredAgents(leaderClient)).find(agent => agent.id === id)?.standing
-  if (agentStanding === wanted) return { well: true, saw: agentStanding, wanted }
+  if (agentStanding === expectedState) return { well: true, saw: agentStanding, wanted: expectedState }
   if (agentStanding === 'draining') {
     const agentTasks = (await fetchMesosTasks(leaderClient)).filter(({ agent }) => agent === id)
-    return { well: false, wanted, ...describeRemainingDrain(node, agentTasks) }
+    return { well: false, wanted: expectedState, ...describeRemainingDrain(node, agentTasks) }
   }
   const saw = `${node} is ${agentStanding ?? 'not registered'}`
   const isDown = agentStanding === undefined || agentStanding === 'not active'
   const abandonHint = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
-  return { well: false, saw, wanted, remedy: isDown ? suggestUnitRestart(node, 'agent') : abandonHint }
+  return { well: false, saw, wanted: expectedState, remedy: isDown ? suggestUnitRestart(node, 'agent') : abandonHint }
 }
 
 /**

@@ -53,7 +53,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const maintenanceNames = expectedNames.filter(name => !active.has(name) && machines.some(({ node }) => node === name))
   const requiredNames = expectedNames.filter(agentName => !maintenanceNames.includes(agentName))
   const missingNames = requiredNames.filter(agentName => !active.has(agentName))
-  const wanted = `${requiredNames.length} active`
+  const expectedText = `${requiredNames.length} active`
   const unidentifiedCount = unreachable - unreachableAgents.length
   const isNoneLost = lost.length === 0 && unidentifiedCount <= 0
   if (missingNames.length === 0 && isNoneLost)
@@ -62,7 +62,7 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
       saw: [`${active.size} active`, describeDeactivatedAgents(agentStandings), describeMaintenance(maintenanceNames)]
         .filter(Boolean)
         .join('; '),
-      wanted,
+      wanted: expectedText,
     }
   const [refused, leftDown] = await Promise.all([findRefusedAgents(ctx, missingNames), suggestLostAgentFix(ctx, lost)])
   const isAbsenceExplained = (agentName: NodeName) =>
@@ -77,8 +77,8 @@ export const allAgentsRegisteredCheck: GateCheck<'agents-registered'> = async (
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : prefixSuggestion(ifRetired, suggestUnitRestart(first, 'agent'))
   const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (suggestForgettingAgent(lost) ?? check))
-  const wantedText = unreachable > 0 ? `${wanted}, none unreachable` : wanted
-  return { well: false, saw: problems.join('; '), wanted: wantedText, ...(remedy && { remedy }) }
+  const fullExpectedText = unreachable > 0 ? `${expectedText}, none unreachable` : expectedText
+  return { well: false, saw: problems.join('; '), wanted: fullExpectedText, ...(remedy && { remedy }) }
 }
 
 /** Returns the agent's node, or undefined if its host is unknown. */
@@ -117,7 +117,7 @@ async function suggestFix(ctx: ClusterContext, { node, address }: AgentHost): Pr
   ctx.addAgents([{ name: node, address }])
   const { brokenSwap, hasOpenStep } = await fetchNodeStatus(ctx, node)
   const [runningStep] = hasOpenStep ? (await findRunningSteps(ctx, [node])).steps : []
-  const endStepHint = runningStep && suggestForRunningStep(runningStep).at(-1)
-  if (endStepHint) return prefixSuggestion(`a step still runs on ${node}; wait for it, `, endStepHint)
+  const endStepSuggestion = runningStep && suggestForRunningStep(runningStep).at(-1)
+  if (endStepSuggestion) return prefixSuggestion(`a step still runs on ${node}; wait for it, `, endStepSuggestion)
   return brokenSwap && prefixSuggestion(`${node} is half installed: `, interruptedInstallSuggestion)
 }

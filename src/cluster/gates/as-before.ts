@@ -19,7 +19,7 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
   _again,
   runInfo,
 ) => {
-  const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
+  const expectedText = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([fetchAgents(ctx), findMarathonLeader(ctx)])
   const currentApps = await fetchAppStatuses(marathon)
   const worse: string[] = []
@@ -43,11 +43,11 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
       worse.push(`app ${baselineApp.id} has ${currentApp.tasksUnhealthy} unhealthy tasks`)
   }
   if (worse.length + deletedAppIds.length === 0)
-    return { well: true, saw: `agents: ${plannedAgents.length}, apps: ${baseline.apps.length}`, wanted }
+    return { well: true, saw: `agents: ${plannedAgents.length}, apps: ${baseline.apps.length}`, wanted: expectedText }
   // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
   const remedy = worse.length === 0 ? continueWithoutDeletedSuggestion : suggest`see the whole cluster:  dcosctl status`
   const saw = formatShortList([...worse, ...deletedAppIds.map(appId => `app ${appId} is gone`)], '; ')
-  return { well: false, saw, wanted, remedy, ...(deletedAppIds.length > 0 && { deleted: deletedAppIds }) }
+  return { well: false, saw, wanted: expectedText, remedy, ...(deletedAppIds.length > 0 && { deleted: deletedAppIds }) }
 }
 
 /**
@@ -56,20 +56,20 @@ export const agentsAndAppsMatchBaselineCheck: GateCheck<'as-before'> = async (
 const getCachedApps = createCachedRequest(fetchAppStatuses, 2000, 'marathon')
 
 export const appsNoWorseCheck: GateCheck<'apps-no-worse'> = async ({ node, baseline }, ctx) => {
-  const wanted = 'no app lacks more tasks than before'
+  const expectedText = 'no app lacks more tasks than before'
   const { agents } = await fetchAgents(ctx)
   const agent = agents.find(listedAgent => getAgentName(ctx, listedAgent) === node)
   // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
   if (!agent || agent.standing === 'not active')
-    return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }
+    return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted: expectedText }
   const { node: marathonLeader } = await findMarathonLeader(ctx)
   const currentApps = toAppBaselines(await getCachedApps(ctx, marathonLeader))
   const regressions = describeDegradedApps(currentApps, baseline)
-  if (regressions.length === 0) return { well: true, saw: 'none lacks more tasks', wanted }
+  if (regressions.length === 0) return { well: true, saw: 'none lacks more tasks', wanted: expectedText }
   return {
     well: false,
     saw: formatShortList(regressions),
-    wanted,
+    wanted: expectedText,
     remedy: 'fix or suspend these apps; or accept them as they are: abandon this run and start it again',
   }
 }

@@ -14,13 +14,13 @@ import type { GateCheck } from './checker.ts'
 
 export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ctx) => {
   const store = await ctx.store()
-  const wanted = 'a writable store'
+  const expected = 'a writable store'
   try {
     const storeWarnings = await store.check()
     const saw = ['wrote, read and deleted a test object', ...storeWarnings].join('; ')
-    return { well: true, saw, wanted, ...(storeWarnings.length > 0 && { warning: storeWarnings.join('; ') }) }
+    return { well: true, saw, wanted: expected, ...(storeWarnings.length > 0 && { warning: storeWarnings.join('; ') }) }
   } catch (error) {
-    const verdict = { well: false, saw: errorMessage(error), wanted }
+    const verdict = { well: false, saw: errorMessage(error), wanted: expected }
     return error instanceof StoreError && error.remedy !== undefined ? { ...verdict, remedy: error.remedy } : verdict
   }
 }
@@ -28,8 +28,8 @@ export const storeWritableCheck: GateCheck<'store-writable'> = async (_check, ct
 /** If two machines' clocks differ by more than this, the age of a backup can't be determined. */
 const maxSkewSeconds = 300
 
-export const freshBackupCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ctx, _signal, _again, state) =>
-  state?.run === undefined ? checkNewestBackup(ctx, atMost) : checkOwnBackup(ctx, state.run, atMost)
+export const freshBackupCheck: GateCheck<'backup-fresh'> = async ({ atMost }, ctx, _signal, _again, runInfo) =>
+  runInfo?.run === undefined ? checkNewestBackup(ctx, atMost) : checkOwnBackup(ctx, runInfo.run, atMost)
 
 async function checkNewestBackup(ctx: ClusterContext, atMostSeconds: number): Promise<CheckVerdict> {
   const { newest, passedOver } = await findNewestGoodBackup(await getBackupCatalog(ctx))
@@ -96,6 +96,6 @@ function checkBackupAge(backupOrReason: AssessedBackup | string, atMostSeconds: 
     return { well: false, saw: futureText, wanted, remedy: 'compare the clocks of the machines that take backups' }
   }
   if (age > atMostSeconds) return { well: false, saw: `${backup} is ${formatDuration(age)} old`, wanted, remedy }
-  const saw = `${backup}, ${manifest.objects.length} objects${signed.by === 'trusted' ? '' : ', NOT SIGNED'}`
-  return { well: true, saw, wanted }
+  const observedText = `${backup}, ${manifest.objects.length} objects${signed.by === 'trusted' ? '' : ', NOT SIGNED'}`
+  return { well: true, saw: observedText, wanted }
 }

@@ -36,20 +36,20 @@ export const agentCanStartCheck: GateCheck<'attributes-kept'> = async (
   const findIdentityProblems = () => findAgentIdentityProblems(mesos, reinstalls ? reconfigurationPolicy : undefined)
   if (onlyIdentity) {
     const identityProblems = findInvalidFlags(mesos).length > 0 ? [] : await findIdentityProblems()
-    return toVerdict(new Map([[node, identityProblems.map(problem => ({ ...problem, unit: mesos.unit.name }))]]))
+    return toVerdict(new Map([[node, identityProblems.map(problem => ({ ...problem, unitName: mesos.unit.name }))]]))
   }
-  const [{ agents }, leader, { address }] = await Promise.all([
+  const [{ agents }, mesosLeader, { address }] = await Promise.all([
     fetchAgents(ctx),
     findLeadingMaster(ctx),
     ctx.hosts.host(node),
   ])
-  const id = agents.find(agent => getAgentName(ctx, agent) === node && agent.standing !== 'not active')?.id
+  const agentId = agents.find(agent => getAgentName(ctx, agent) === node && agent.standing !== 'not active')?.id
   const problems = await findStartProblems(nextStart, () =>
     collectProblems([
       findIdentityProblems(),
-      findAgentProblems(mesos, { address, id }),
-      findBlockedRegistration(ctx, mesos, { leader, address }),
-      findRefusedDomain(ctx, mesos, leader),
+      findAgentProblems(mesos, { address, agentId }),
+      findBlockedRegistration(ctx, mesos, { leader: mesosLeader, address }),
+      findRefusedDomain(ctx, mesos, mesosLeader),
     ]),
   )
   return toVerdict(new Map([[node, problems]]))
@@ -101,8 +101,8 @@ export const mastersCanStartCheck: GateCheck<'masters-can-start'> = async ({ mas
       return [[node, problems] as const]
     }),
   )
-  const running = new Map(nodeProblemEntries.flat())
-  return running.size === 0 ? { well: true, saw: 'not checked: Mesos is not running', wanted } : toVerdict(running)
+  const byMaster = new Map(nodeProblemEntries.flat())
+  return byMaster.size === 0 ? { well: true, saw: 'not checked: Mesos is not running', wanted } : toVerdict(byMaster)
 }
 
 /** A master with the first flag refuses each agent without the second (Master::reregisterSlave). */
@@ -130,7 +130,7 @@ function toVerdict(problemsByNode: ReadonlyMap<NodeName, readonly UnitProblem[]>
   const nodeProblems = [...problemsByNode].flatMap(([node, problems]) => problems.map(problem => ({ node, problem })))
   const [first] = nodeProblems
   if (!first) return { well: true, saw: 'nothing speaks against it', wanted }
-  const problemsByUnit = Map.groupBy(nodeProblems, ({ node, problem }) => `${problem.unit} on ${node}`)
+  const problemsByUnit = Map.groupBy(nodeProblems, ({ node, problem }) => `${problem.unitName} on ${node}`)
   const lines = [...problemsByUnit].map(([unitOnNode, unitProblems]) => {
     const messages = unitProblems.map(({ problem }) => problem.message)
     return `${unitOnNode} would not start again: ${formatShortList(messages, '; ')}`

@@ -17,13 +17,13 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
       .filter(({ name }) => !masters.includes(name))
       .map(async ({ name }) => ({
         name,
-        ranges: (await fetchBasicHostFacts(ctx, name).catch(() => undefined))?.iamRanges,
+        iamRanges: (await fetchBasicHostFacts(ctx, name).catch(() => undefined))?.iamRanges,
       })),
   )
-  const wantsAllCopies = excludedMasters.every(({ ranges }) => typeof ranges === 'number')
-  const neededMaster = wantsAllCopies ? excludedMasters.find(({ ranges }) => ranges !== 0) : undefined
+  const wantsAllCopies = excludedMasters.every(({ iamRanges }) => typeof iamRanges === 'number')
+  const stillNeededMaster = wantsAllCopies ? excludedMasters.find(({ iamRanges }) => iamRanges !== 0) : undefined
   const verdictTexts = {
-    well: `on ${formatNOfNNodes(masters, 'master')}`,
+    passText: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'overlay log recovered, CockroachDB and etcd healthy',
     remedy: (node: string) =>
       suggest`see why:  ${buildSudoExecCommand([node], shell`${buildJournalctlCommand('iamDatabase')} -u ${dcosUnits.etcd} -n 30`)}`,
@@ -37,8 +37,8 @@ export const databasesHealthyCheck: GateCheck<'databases-healthy'> = async ({ ma
     if (iamRanges === 'no-copies')
       return "has no copies of CockroachDB's data yet (those of a lost disk are replaced after five minutes)"
     if (iamRanges && wantsAllCopies) return `has ${iamRanges} ranges of CockroachDB without enough copies`
-    if (neededMaster)
-      return `still needs ${neededMaster.name}, which has ${neededMaster.ranges} ranges of CockroachDB without enough copies`
+    if (stillNeededMaster)
+      return `still needs ${stillNeededMaster.name}, which has ${stillNeededMaster.iamRanges} ranges of CockroachDB without enough copies`
     const host = await ctx.hosts.host(node)
     const { exit, stdout } = await host.run(diagnoseEtcdScript, {
       purpose: 'checking etcd',

@@ -17,7 +17,7 @@ type Problem = string | undefined
  */
 export async function checkEveryNode(
   nodes: readonly NodeName[],
-  texts: { readonly well: string; readonly wanted: string; readonly remedy?: (firstNode: NodeName) => Suggestion },
+  texts: { readonly passText: string; readonly wanted: string; readonly remedy?: (firstNode: NodeName) => Suggestion },
   findProblem: (node: NodeName) => Promise<Problem>,
 ): Promise<CheckVerdict> {
   const nodeResults = await mapParallel(nodes, maxParallelNodes, async node => {
@@ -31,11 +31,11 @@ export async function checkEveryNode(
   })
   const failures = nodeResults.filter(problem => problem !== undefined)
   const [firstFailure] = failures
-  if (!firstFailure) return { well: true, saw: texts.well, wanted: texts.wanted }
-  const saw = formatNodeProblems(failures)
+  if (!firstFailure) return { well: true, saw: texts.passText, wanted: texts.wanted }
+  const observed = formatNodeProblems(failures)
   const remedy = findErrorSuggestion(firstFailure.error) ?? texts.remedy?.(firstFailure.node)
   const unknown = failures.every(({ isUnknown }) => isUnknown)
-  return { well: false, ...(unknown && { unknown }), saw, wanted: texts.wanted, ...(remedy && { remedy }) }
+  return { well: false, ...(unknown && { unknown }), saw: observed, wanted: texts.wanted, ...(remedy && { remedy }) }
 }
 
 /** Returns text like `3 of 3 masters`. */

@@ -26,18 +26,18 @@ export const hostsReadyForUpgradeCheck: GateCheck<'hosts-ready'> = async ({ mast
   const activeAgentNames = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const nodes = [...masters, ...activeAgentNames]
   const warnings: string[] = []
-  const remedyByNode = new Map<NodeName, Suggestion | undefined>()
+  const suggestionByNode = new Map<NodeName, Suggestion | undefined>()
   const verdictTexts = {
-    well: `on ${formatNOfNNodes(nodes, 'node')}`,
+    passText: `on ${formatNOfNNodes(nodes, 'node')}`,
     wanted:
       'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
-    remedy: (first: NodeName) => remedyByNode.get(first) ?? suggest`see what to do about it:  dcosctl check --all`,
+    remedy: (node: NodeName) => suggestionByNode.get(node) ?? suggest`see what to do about it:  dcosctl check --all`,
   }
   const verdict = await checkEveryNode(nodes, verdictTexts, async node => {
     const problems = await findHostProblems(ctx, node, masters.includes(node))
     const blockingProblems = problems.filter(({ isError }) => isError)
     const mildProblems = problems.filter(({ isError }) => !isError)
-    remedyByNode.set(node, blockingProblems[0]?.remedy)
+    suggestionByNode.set(node, blockingProblems[0]?.remedy)
     warnings.push(...mildProblems.map(({ message }) => `${node} ${message}`))
     return blockingProblems.length === 0 ? undefined : blockingProblems.map(({ message }) => message).join(', ')
   })
@@ -62,13 +62,13 @@ async function findHostProblems(
   node: NodeName,
   isMaster: boolean,
 ): Promise<readonly HostProblem[]> {
-  const [host, stepProblem] = await Promise.all([fetchBasicHostFacts(ctx, node), findWhyNodeCannotRunSteps(ctx, node)])
+  const [facts, stepProblem] = await Promise.all([fetchBasicHostFacts(ctx, node), findWhyNodeCannotRunSteps(ctx, node)])
   const freeDiskLimit = ctx.file.checks.limits[freeDiskSpaceLimit.id] ?? freeDiskSpaceLimit.usual
   const subjectProblems: readonly (readonly [what: string, complaint: NodeCheckProblem])[] = [
-    ['clock', findClockSyncProblem(host)],
-    ['disks', findLowDiskSpaceProblem(host, freeDiskLimit)],
-    ['packages', findInterruptedPackageSwap(host)],
-    ['IAM database', findIamReplicationProblem(host)],
+    ['clock', findClockSyncProblem(facts)],
+    ['disks', findLowDiskSpaceProblem(facts, freeDiskLimit)],
+    ['packages', findInterruptedPackageSwap(facts)],
+    ['IAM database', findIamReplicationProblem(facts)],
     ['overlay log', isMaster ? await findOverlayProblem(ctx, node) : undefined],
   ]
   const problems = subjectProblems.flatMap(([subject, problem]) => {
@@ -77,7 +77,7 @@ async function findHostProblems(
     return [{ isError, message: `has a problem with its ${subject}: ${isError ? problem : problem.message}` }]
   })
   // A scheduled reboot could hit this master while another one is down for its upgrade.
-  const rebootProblems = (isMaster ? host.reboots : []).map(reboot => ({
+  const rebootProblems = (isMaster ? facts.scheduledReboots : []).map(reboot => ({
     isError: true,
     message: formatScheduledReboot(reboot),
     remedy: suggest`cancel it:  ${formatCancelRebootCommand(node, reboot)}`,
@@ -103,13 +103,13 @@ export const upgradeScriptReachableCheck: GateCheck<'script-reachable'> = (
   return checkEveryNode(
     nodes,
     {
-      well: `on ${formatNOfNNodes(nodes, 'node')}`,
+      passText: `on ${formatNOfNNodes(nodes, 'node')}`,
       wanted: `the script with sha256 ${script.sha256.slice(0, 12)}…`,
       remedy: () => suggest`check the bootstrap server:  curl -fsI ${redactUrl(script.url)}`,
     },
     async node => {
-      const digest = await fetchScriptDigest(await ctx.hosts.host(node), script.url)
-      return digest === script.sha256 ? undefined : `gets a different script (sha256 ${digest.slice(0, 12)}…)`
+      const sha256 = await fetchScriptDigest(await ctx.hosts.host(node), script.url)
+      return sha256 === script.sha256 ? undefined : `gets a different script (sha256 ${sha256.slice(0, 12)}…)`
     },
   )
 }

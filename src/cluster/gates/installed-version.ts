@@ -20,7 +20,7 @@ const checksTimeoutMs = 120_000
 
 export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, version, packages }, ctx) => {
   const { hosts, cache } = ctx
-  const wanted = `DC/OS ${version}, services running, DC/OS' own checks passing`
+  const expectedText = `DC/OS ${version}, services running, DC/OS' own checks passing`
   const nodeStatus = await fetchNodeStatus({ hosts, cache }, node)
   const problems: string[] = []
   if (nodeStatus.brokenSwap) problems.push(`a package installation was interrupted (${nodeStatus.brokenSwap})`)
@@ -42,14 +42,14 @@ export const nodeHealthyCheck: GateCheck<'node-is-well'> = async ({ node, role, 
   }
   // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
   const hasOtherVersion = nodeStatus.version !== undefined && nodeStatus.version !== version && !nodeStatus.brokenSwap
-  const remedy = isDown
+  const suggestion = isDown
     ? suggestUnitRestart(node, unit)
     : hasOtherVersion
       ? suggest`the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
       : suggest`look for the reason:  ${buildSudoExecCommand([node], shell`journalctl -n 30 -b -p warning`)}`
   return problems.length === 0
-    ? { well: true, saw: `DC/OS ${version}, ${passedText}`, wanted }
-    : { well: false, saw: problems.join('; '), wanted, remedy }
+    ? { well: true, saw: `DC/OS ${version}, ${passedText}`, wanted: expectedText }
+    : { well: false, saw: problems.join('; '), wanted: expectedText, remedy: suggestion }
 }
 
 export const sameVersionCheck: GateCheck<'one-version'> = async (check, ctx, _signal, _again, runInfo) => {
@@ -61,12 +61,12 @@ export const sameVersionCheck: GateCheck<'one-version'> = async (check, ctx, _si
 export async function compareNodeVersions(
   { nodes, version }: Pick<Extract<Check, { ask: 'one-version' }>, 'nodes' | 'version'>,
   ctx: ClusterContext,
-): Promise<{ readonly verdict: CheckVerdict; readonly versions: number }> {
+): Promise<{ readonly verdict: CheckVerdict; readonly versionCount: number }> {
   const nodesByVersion = new Map<string, NodeName[]>()
   let isTorn = false
   const verdict = await checkEveryNode(
     nodes,
-    { well: '', wanted: version ?? 'one version on all nodes' },
+    { passText: '', wanted: version ?? 'one version on all nodes' },
     async node => {
       const nodeStatus = await fetchNodeStatus(ctx, node)
       if (nodeStatus.brokenSwap) {
@@ -81,14 +81,14 @@ export async function compareNodeVersions(
   if (!verdict.well)
     return {
       verdict: { remedy: isTorn ? interruptedInstallSuggestion : 'check that node before anything else', ...verdict },
-      versions: 0,
+      versionCount: 0,
     }
   const { wanted } = verdict
   const versions = [...nodesByVersion.keys()]
   if (versions.length === 1 && (version === undefined || versions[0] === version)) {
     const nodesText = `on ${formatNOfNNodes(nodes, 'node')}`
-    const saw = version === undefined ? `${versions[0]} ${nodesText}` : nodesText
-    return { verdict: { well: true, saw, wanted }, versions: 1 }
+    const observedText = version === undefined ? `${versions[0]} ${nodesText}` : nodesText
+    return { verdict: { well: true, saw: observedText, wanted }, versionCount: 1 }
   }
   const versionSummaries = [...nodesByVersion].map(
     ([versionText, nodeNames]) =>
@@ -98,5 +98,5 @@ export async function compareNodeVersions(
     version === undefined
       ? suggest`if no upgrade is running, finish the last one:  dcosctl upgrade`
       : suggest`see all masters:  dcosctl status`
-  return { verdict: { well: false, saw: versionSummaries.join('; '), wanted, remedy }, versions: versions.length }
+  return { verdict: { well: false, saw: versionSummaries.join('; '), wanted, remedy }, versionCount: versions.length }
 }

@@ -32,7 +32,7 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
   const lastPass = getMemory(ctx).lastPass
   if (lastPass?.check === check && performance.now() - lastPass.timeMs < maxPassAgeMs) return lastPass.verdict
   const { masters = listMasterNames(ctx), stopping } = check
-  const timeMs = performance.now()
+  const startedAtMs = performance.now()
   const [survey, isOutOfQuorum] = await Promise.all([
     surveyElection(ctx, lastPass && maxAgentsAfterPass),
     stopping !== undefined && fetchZookeeperState(ctx, stopping).then(() => false, provesServiceDown),
@@ -50,7 +50,7 @@ export const mastersCanLeadCheck: GateCheck<'masters-can-lead'> = async (check, 
     const error = survey.errors.get(node) ?? (mayHang ? undefined : findFlagsOutage(survey, node))
     if (error) return describeSilentMaster(ctx, node, error)
   }
-  getMemory(ctx).lastPass = { check, timeMs, verdict }
+  getMemory(ctx).lastPass = { check, timeMs: startedAtMs, verdict }
   return verdict
 }
 
@@ -65,7 +65,7 @@ export async function judgeElection(
   if (answeringMasters.length === 0) return describeSilentMaster(ctx, firstMaster, survey.errors.get(firstMaster))
   const wanted = describeWanted(ctx)
   const problems = await findElectionProblems(ctx, survey, scope)
-  const next = uniqueSuggestions(problems.map(({ remedy }) => remedy))
+  const next = uniqueSuggestions(problems.map(({ suggestion }) => suggestion))
   const [remedy] = next
   if (remedy) return { well: false, saw: problems.map(({ message }) => message).join('; '), wanted, remedy, next }
   const answeringAgents = survey.agents.filter(node => survey.reports.has(node))
@@ -80,7 +80,7 @@ function findFlagsOutage(survey: ElectionSurvey, node: NodeName): unknown {
 }
 
 function describeSilentMaster(ctx: ClusterContext, node: NodeName, error: unknown): CheckVerdict {
-  const remedy = findErrorSuggestion(error)
+  const suggestion = findErrorSuggestion(error)
   const saw = `${node} can't be checked: ${errorMessage(error).replace(/\.$/, '')}`
-  return { well: false, unknown: true, saw, wanted: describeWanted(ctx), ...(remedy && { remedy }) }
+  return { well: false, unknown: true, saw, wanted: describeWanted(ctx), ...(suggestion && { remedy: suggestion }) }
 }

@@ -59,10 +59,10 @@ export async function checkAllMembersHaveSameData(
   return hasDivergedMembers(comparison) ? toFailingVerdict(comparison, 'the same data on all members') : undefined
 }
 
-const toFailingVerdict = (comparison: MemberComparisonResult, wanted: string): CheckVerdict => ({
+const toFailingVerdict = (comparison: MemberComparisonResult, expectedText: string): CheckVerdict => ({
   well: false,
   saw: `ZooKeeper: ${formatDisagreement(comparison)}`,
-  wanted,
+  wanted: expectedText,
   // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
   remedy: afterAbandoningRun(suggestDisagreementFix(comparison, comparison.leader)),
 })

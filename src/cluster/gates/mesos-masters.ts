@@ -13,15 +13,15 @@ import type { GateCheck } from './checker.ts'
 import { checkEveryNode, formatNOfNNodes } from './every-node.ts'
 
 export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ masters }, ctx) => {
-  const wanted = 'one leader, recovered and known to every master'
+  const expected = 'one leader, recovered and known to every master'
   const rows = await Promise.all(
     masters.map(async name => {
       const mesosClient = createNodeServiceHttpClient(ctx, name, 'mesos')
-      const [{ standing, logMembers }, reportedLeader] = await Promise.all([
+      const [{ standing, logMemberCount }, reportedLeader] = await Promise.all([
         getMasterHealth(ctx, name),
         fetchReportedLeader(mesosClient),
       ])
-      return { name, standing, logMembers, reportedLeader }
+      return { name, standing, logMemberCount, reportedLeader }
     }),
   )
   const leaders = rows.filter(({ standing }) => standing === 'leading')
@@ -29,15 +29,15 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
   const [leader] = leaders
   const remedy = suggest`see why, in the logs of the masters:  ${buildNodeLogsCommand('mesosMaster')}`
   if (unrecoveredLeaders.length > 0) {
-    const saw = `${unrecoveredLeaders.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
-    return { well: false, saw, wanted, remedy }
+    const observedText = `${unrecoveredLeaders.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
+    return { well: false, saw: observedText, wanted: expected, remedy }
   }
   if (!leader || leaders.length > 1) {
-    return { well: false, saw: leader ? `${leaders.length} leaders` : 'no master is leading', wanted, remedy }
+    return { well: false, saw: leader ? `${leaders.length} leaders` : 'no master is leading', wanted: expected, remedy }
   }
   if (hasLostReplicatedLogQuorum(leader, masters.length)) {
-    const saw = `${leader.name} leads, but reaches only ${leader.logMembers} of ${masters.length} replicated logs: it will stop soon`
-    return { well: false, saw, wanted, remedy: suggest`check the other masters:  dcosctl status` }
+    const observed = `${leader.name} leads, but reaches only ${leader.logMemberCount} of ${masters.length} replicated logs: it will stop soon`
+    return { well: false, saw: observed, wanted: expected, remedy: suggest`check the other masters:  dcosctl status` }
   }
   const address = ctx.nodes.get(leader.name)?.address
   const dissenters = rows.filter(({ reportedLeader }) => reportedLeader !== address && reportedLeader !== leader.name)
@@ -50,25 +50,25 @@ export const oneMesosLeaderCheck: GateCheck<'one-mesos-leader'> = async ({ maste
     return {
       well: false,
       saw: `${leader.name} leads, but ${dissentText}`,
-      wanted,
+      wanted: expected,
       remedy: 'wait a minute until all masters have noticed the new leader',
     }
   }
-  return { well: true, saw: `${leader.name} leads`, wanted }
+  return { well: true, saw: `${leader.name} leads`, wanted: expected }
 }
 
 export const registrarRecoveredCheck: GateCheck<'registrar-recovered'> = async ({ masters }, ctx) => {
-  const wanted = 'registrar/log/recovered = 1 on every master'
+  const expectedText = 'registrar/log/recovered = 1 on every master'
   const mastersWithLostLogs = await findMastersWithLostReplicatedLogs(ctx)
   if (mastersWithLostLogs.some(masterName => masters.includes(masterName))) {
-    const saw = `${describeLostReplicatedLogs(mastersWithLostLogs)} (registrar/log/recovered = 0)`
-    return { well: false, saw, wanted, remedy: restoreReplicatedLogsSuggestion }
+    const observedText = `${describeLostReplicatedLogs(mastersWithLostLogs)} (registrar/log/recovered = 0)`
+    return { well: false, saw: observedText, wanted: expectedText, remedy: restoreReplicatedLogsSuggestion }
   }
   return checkEveryNode(
     masters,
     {
-      well: `recovered on ${formatNOfNNodes(masters, 'master')}`,
-      wanted,
+      passText: `recovered on ${formatNOfNNodes(masters, 'master')}`,
+      wanted: expectedText,
       remedy: node =>
         suggest`see why, and don't restart other masters:  ${buildSudoExecCommand([node], shell`${buildJournalctlCommand('mesosMaster')} -n 20`)}`,
     },

@@ -11,7 +11,7 @@ import { provesServiceDown } from '../discovery/outage.ts'
 import type { GateCheck } from './checker.ts'
 
 export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ctx) => {
-  const wanted = 'no deployment'
+  const expectedText = 'no deployment'
   const { deployments, marathon } = await queryNodesUntilOneAnswers(listMasterNames(ctx), async node => {
     const marathon = createNodeServiceHttpClient(ctx, node, 'marathon')
     return { marathon, deployments: await fetchDeployments(marathon) }
@@ -20,14 +20,14 @@ export const noDeploymentsCheck: GateCheck<'no-deployments'> = async (_check, ct
       ? Object.assign(error, { remedy: marathonLogsSuggestion })
       : error
   })
-  if (deployments.length === 0) return { well: true, saw: 'none', wanted }
+  if (deployments.length === 0) return { well: true, saw: 'none', wanted: expectedText }
   const waitReasons = await findWaitingDeployments(marathon, deployments)
   const reasonsText = formatDeploymentWaitReasons(waitReasons)
   const apps = [...new Set(deployments.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {
     well: false,
     saw: `${deployments.length} running${reasonsText || (apps.length > 0 ? `, for ${formatShortList(apps)}` : '')}`,
-    wanted,
+    wanted: expectedText,
     remedy: suggest`wait for the deployment, or roll it back:  dcosctl apps cancel ${(waitReasons[0] ?? deployments[0])?.id ?? 'ID'}`,
   }
 }

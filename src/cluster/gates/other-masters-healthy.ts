@@ -24,12 +24,12 @@ export const otherMastersHealthyCheck: GateCheck<'others-are-well'> = async (
   isRetry = false,
 ) => {
   const wanted = 'all other masters healthy'
-  const quorum = getQuorumSize(others.length + 1)
-  if (others.length > 0 && others.length < quorum) {
+  const quorumSize = getQuorumSize(others.length + 1)
+  if (others.length > 0 && others.length < quorumSize) {
     return {
       well: false,
       saw: `without ${node}, only ${others.length} of ${others.length + 1} masters are left`,
-      wanted: `${quorum} masters, for a quorum`,
+      wanted: `${quorumSize} masters, for a quorum`,
     }
   }
   const [peerFailures, runningStepVerdict] = await Promise.all([

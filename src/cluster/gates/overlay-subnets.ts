@@ -15,10 +15,10 @@ import { fetchNodeStatus, maxNodeStatusAgeForPlanningMs } from '../discovery/nod
 import type { GateCheck } from './checker.ts'
 
 function isInSubnet(address: string, subnet: string | null | undefined): boolean {
-  const [network = '', prefixLength] = subnet?.split('/') ?? []
-  if (!isIPv4(address) || !isIPv4(network)) return false
+  const [networkAddress = '', prefixLength] = subnet?.split('/') ?? []
+  if (!isIPv4(address) || !isIPv4(networkAddress)) return false
   const subnetMatcher = new BlockList()
-  subnetMatcher.addSubnet(network, Number(prefixLength))
+  subnetMatcher.addSubnet(networkAddress, Number(prefixLength))
   return subnetMatcher.check(address)
 }
 
@@ -65,35 +65,35 @@ export async function compareOverlaySubnets(ctx: ClusterContext, maxAgents = Inf
   }
   const getRecordIndex = ({ address }: NamedAgent) => recordByAddress.get(address)?.order ?? masterRecords.length
   const connected = (await discoverAgents(ctx)).filter(({ standing }) => standing !== 'not active')
-  const chosen = connected.toSorted((a, b) => getRecordIndex(a) - getRecordIndex(b)).slice(-maxAgents)
-  const agentResults = await mapParallel(chosen, maxParallelNodes, ({ name }) =>
+  const checked = connected.toSorted((a, b) => getRecordIndex(a) - getRecordIndex(b)).slice(-maxAgents)
+  const agentResults = await mapParallel(checked, maxParallelNodes, ({ name }) =>
     findAgentMismatch(name).then(
       mismatch => ({ name, mismatch, hasAnswered: true }),
       () => ({ name, mismatch: undefined, hasAnswered: false }),
     ),
   )
-  const wrongAgents = agentResults.filter(({ mismatch }) => mismatch !== undefined)
+  const mismatchedAgents = agentResults.filter(({ mismatch }) => mismatch !== undefined)
   const silentAgents = agentResults.flatMap(({ name, hasAnswered }) => (hasAnswered ? [] : [name]))
-  const mismatchTexts = wrongAgents.map(({ name, mismatch }) => `${name} ${mismatch}`)
-  const saw = omitFalse(
-    wrongAgents.length > 0
+  const mismatchTexts = mismatchedAgents.map(({ name, mismatch }) => `${name} ${mismatch}`)
+  const observedText = omitFalse(
+    mismatchedAgents.length > 0
       ? formatShortList(mismatchTexts, '; ')
       : `right on ${formatCount(agentResults.length - silentAgents.length, 'agent')}`,
     silentAgents.length > 0 && `${formatShortList(silentAgents)} can't be asked`,
-    chosen.length < connected.length && `${formatCount(connected.length - chosen.length, 'older agent')} not checked`,
+    checked.length < connected.length && `${formatCount(connected.length - checked.length, 'older agent')} not checked`,
   ).join('; ')
   return {
-    well: wrongAgents.length === 0,
-    saw,
+    well: mismatchedAgents.length === 0,
+    saw: observedText,
     wanted,
     isComplete: silentAgents.length === 0,
-    ...(wrongAgents[0] && { node: wrongAgents[0].name }),
+    ...(mismatchedAgents[0] && { node: mismatchedAgents[0].name }),
   }
 }
 
 /** An agent that can't be asked is named, but does not keep a restore from finishing. */
 export const overlaySubnetsCheck: GateCheck<'overlay-subnets'> = async (_, ctx) => {
   const { well, saw, wanted } = await compareOverlaySubnets(ctx)
-  const remedy = suggest`the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
-  return { well, saw, wanted, ...(!well && { remedy }) }
+  const suggestion = suggest`the repair needs a run of its own, which \`dcosctl check overlay-subnets\` names; first end this one:  ${gateOverrideCommandTemplate}`
+  return { well, saw, wanted, ...(!well && { remedy: suggestion }) }
 }

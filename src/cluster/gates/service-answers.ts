@@ -14,8 +14,8 @@ export const serviceAnswersCheck: GateCheck<'service-answers'> = async ({ node, 
   const saw = noAnswerReason ?? 'it answers'
   const wanted = answers ? 'an answer' : 'no answer'
   if (answers === (noAnswerReason === undefined)) return { well: true, saw, wanted }
-  const restartHint = suggest`if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
-  return { well: false, saw, wanted, remedy: answers ? suggest`find the cause:  dcosctl status` : restartHint }
+  const restartSuggestion = suggest`if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
+  return { well: false, saw, wanted, remedy: answers ? suggest`find the cause:  dcosctl status` : restartSuggestion }
 }
 
 /**

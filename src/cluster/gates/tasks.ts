@@ -84,7 +84,7 @@ const outcomeWords = {
 } as const
 
 export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signal, _again, runInfo) => {
-  const wanted = 'no lost task'
+  const expectedText = 'no lost task'
   const plannedAgents = check.agents.filter(({ node }) => !runInfo?.dropped.has(node))
   const tasksByAgentId = await fetchRecords(ctx, plannedAgents)
   // A run is named like a backup, after its start.
@@ -98,8 +98,8 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
   const gateOverrides = (allLostTasks.length > 0 && runInfo?.listOverridden?.()) || []
   const isTaskOverridden = ({ framework }: TaskRecord, node: string): boolean =>
     gateOverrides.some(
-      ({ check, affected }) =>
-        listAgentsOfTaskCheck(check).includes(node) && (affected?.includes(framework.id) ?? true),
+      ({ check, affectedIds }) =>
+        listAgentsOfTaskCheck(check).includes(node) && (affectedIds?.includes(framework.id) ?? true),
     )
   const lostTasks = allLostTasks
     .filter(({ task, agent }) => !includesTask(agent.accepted, task) && !isTaskOverridden(task, agent.node))
@@ -109,7 +109,7 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
     return {
       well: false,
       saw: `Mesos has lost ${formatCount(lostTasks.length, 'task')}: ${formatShortList(describeTasks(lostTasks), '; ')}`,
-      wanted,
+      wanted: expectedText,
       affected: listFrameworkIds(lostTasks),
       remedy: suggest`start them again if their framework doesn't, then go on:  ${gateOverrideCommandTemplate}`,
     }
@@ -122,7 +122,7 @@ export const tasksKeptCheck: GateCheck<'tasks-kept'> = async (check, ctx, _signa
     return taskCount === 0 ? [] : [`${taskCount} ${outcomeLabel}`]
   })
   const saw = countTexts.join(', ') || 'there were no tasks'
-  return { well: true, saw, wanted, ...(taskOutcomes.includes('lost') && { warning: `tasks: ${saw}` }) }
+  return { well: true, saw, wanted: expectedText, ...(taskOutcomes.includes('lost') && { warning: `tasks: ${saw}` }) }
 }
 
 /** A task that was launched while its agent was away has never run, and has lost nothing. */
@@ -160,7 +160,7 @@ async function fetchRecords(
   const queryLeader = async (): Promise<void> => addTasks(await fetchTasksFromMaster(await getMesosLeaderClient(ctx)))
   const queryAgent = async ({ node }: PlannedAgent): Promise<boolean> => {
     const agentState = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent')).catch(() => undefined)
-    addTasks(agentState?.tasks.map(task => markLostInRecovery(task, agentState.startedAt)) ?? [])
+    addTasks(agentState?.tasks.map(task => markLostInRecovery(task, agentState.startedAtSeconds)) ?? [])
     return agentState !== undefined
   }
   const listIncompleteAgents = () => agents.filter(agent => listMissing(agent, tasksByAgentId.get(agent.id)).length > 0)

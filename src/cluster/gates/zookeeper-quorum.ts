@@ -33,8 +33,8 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
         return { name, mode: (await fetchZookeeperState(ctx, name)).mode }
       } catch (error) {
         const isUnknown = !provesServiceDown(error)
-        const remedy = isUnknown ? findErrorSuggestion(error) : undefined
-        return { name, reason: errorMessage(error), isUnknown, remedy }
+        const suggestion = isUnknown ? findErrorSuggestion(error) : undefined
+        return { name, reason: errorMessage(error), isUnknown, remedy: suggestion }
       }
     }),
   )
@@ -48,8 +48,8 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   const wanted = knowsAllServers ? fullQuorumText : 'every server in the quorum'
   const standaloneNames = rows.filter(({ mode }) => mode === 'standalone').map(({ name }) => name)
   if (!knowsAllServers && standaloneNames.length > 0 && rows.length > 1) {
-    const saw = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
-    return { well: false, saw, wanted, remedy: await suggestZookeeperFix(ctx, []) }
+    const observedText = `${standaloneNames.join(', ')} ${standaloneNames.length === 1 ? 'runs' : 'run'} standalone, apart from the others`
+    return { well: false, saw: observedText, wanted, remedy: await suggestZookeeperFix(ctx, []) }
   }
   if (out.length === 0 && leaders.length === 1) {
     const observersText = observers.map(({ name }) => `, ${name} observes`).join('')
@@ -58,8 +58,8 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
   // A server reports `follower` only while it has a leader, so the leader must be one of the masters that we did not
   // ask.
   if (out.length === 0 && leaders.length === 0 && unreached.length > 0) {
-    const saw = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
-    return { well: true, saw, wanted }
+    const observedText = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
+    return { well: true, saw: observedText, wanted }
   }
   if (out.length === 0 && leaders.length === 0 && !knowsAllServers)
     return { well: true, saw: `${masters.join(', ')} in the quorum; the leader is another server`, wanted }
@@ -79,7 +79,7 @@ export const zookeeperQuorumCheck: GateCheck<'zookeeper-quorum'> = async (
 }
 
 export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ masters }, ctx) => {
-  const wanted = `${masters.length} of ${masters.length} serving, one leader`
+  const expected = `${masters.length} of ${masters.length} serving, one leader`
   const [servers, isRollingConfig] = await queryNodesUntilOneAnswers(masters, async node => {
     const exhibitorClient = createNodeServiceHttpClient(ctx, node, 'exhibitor')
     // Ask in sequence, so that the same failure gives the same message each time.
@@ -98,26 +98,26 @@ export const exhibitorAllServingCheck: GateCheck<'all-serving'> = async ({ maste
   }
   if (servingServers.length === masters.length && servers.length === masters.length && leaders === 1) {
     const caveatText = isRollingConfig === undefined ? ' (password set: status only)' : ''
-    return { well: true, saw: `${servingServers.length} of ${masters.length} serving${caveatText}`, wanted }
+    return { well: true, saw: `${servingServers.length} of ${masters.length} serving${caveatText}`, wanted: expected }
   }
   const directResults = await Promise.all(
     servers
       .filter(({ code }) => code !== exhibitorServingCode)
       .map(async server => queryServerDirectly(ctx, findNodeName(ctx, server.hostname), server)),
   )
-  const details = [...directResults.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
-  if (servers.length !== masters.length) details.push(`${exhibitorEndpoint.label} knows ${servers.length} servers`)
+  const problems = [...directResults.map(({ summary }) => summary), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
+  if (servers.length !== masters.length) problems.push(`${exhibitorEndpoint.label} knows ${servers.length} servers`)
   // Suggest a restart only for servers that are really down: it would start Exhibitor's one-minute delay over.
-  const downNodes = directResults.filter(({ serves }) => !serves).map(({ node }) => node)
-  const remedy =
+  const downNodes = directResults.filter(({ isServing }) => !isServing).map(({ node }) => node)
+  const suggestion =
     downNodes.length > 0
       ? await suggestZookeeperFix(ctx, downNodes)
       : directResults[0] && `wait a minute: ${exhibitorEndpoint.label} looks again`
   return {
     well: false,
-    saw: `${servingServers.length} of ${masters.length} serving: ${details.join(', ')}`,
-    wanted,
-    ...(remedy && { remedy }),
+    saw: `${servingServers.length} of ${masters.length} serving: ${problems.join(', ')}`,
+    wanted: expected,
+    ...(suggestion && { remedy: suggestion }),
   }
 }
 
@@ -131,7 +131,7 @@ async function queryServerDirectly(ctx: ClusterContext, node: NodeName, { descri
     () => false,
   )
   const summary = `${node} is ${isServing ? `in the quorum, but ${exhibitorEndpoint.label} still calls it ` : ''}${description}`
-  return { node, serves: isServing, summary }
+  return { node, isServing, summary }
 }
 
 /** Finds the name of a server, which is listed by its address. */
@@ -140,34 +140,34 @@ const findNodeName = ({ nodes }: Pick<ClusterContext, 'nodes'>, address: string)
 
 /** Passes if ZooKeeper has no quorum, and a member's files are readable. */
 export const offlineBackupPossibleCheck: GateCheck<'zookeeper-at-rest'> = async ({ masters }, ctx) => {
-  const wanted = 'no quorum, and a master whose files can be read'
+  const expectedText = 'no quorum, and a master whose files can be read'
   const quorumStatus = await probeQuorum(ctx)
   if (quorumStatus === 'serves') {
     return {
       well: false,
       saw: 'ZooKeeper has a quorum again',
-      wanted,
+      wanted: expectedText,
       remedy: suggest`take a normal backup:  dcosctl backup`,
     }
   }
-  const isUnaskable = isTlsRefused(quorumStatus)
+  const isBlockedByTls = isTlsRefused(quorumStatus)
   // Masters that are switched off are fine, but at least one server must be seen not to serve.
   if (
     quorumStatus !== 'none' &&
-    !isUnaskable &&
+    !isBlockedByTls &&
     (quorumStatus.errors.length === listMasterNames(ctx).length || !quorumStatus.errors.every(isTransientOutage))
   ) {
-    const saw = `ZooKeeper can't be asked: ${[...new Set(quorumStatus.errors.map(errorMessage))].join('; ')}`
-    return { well: false, unknown: true, saw, wanted, remedy: 'make a master reachable by SSH' }
+    const observed = `ZooKeeper can't be asked: ${[...new Set(quorumStatus.errors.map(errorMessage))].join('; ')}`
+    return { well: false, unknown: true, saw: observed, wanted: expectedText, remedy: 'make a master reachable by SSH' }
   }
   const memberZxids = (await readMemberZxidsFromDisk(ctx)).filter(({ name }) => masters.includes(name))
   const [bestMember] = memberZxids.filter(hasReadableMemberDisk)
   if (bestMember)
     return {
       well: true,
-      saw: `${isUnaskable ? 'no server can be asked' : 'no server that answers has a quorum'}; ${bestMember.name} has the newest data, up to ${formatHex(bestMember.lastZxid)}`,
-      wanted,
+      saw: `${isBlockedByTls ? 'no server can be asked' : 'no server that answers has a quorum'}; ${bestMember.name} has the newest data, up to ${formatHex(bestMember.lastZxid)}`,
+      wanted: expectedText,
     }
   const saw = memberZxids.map(member => ('why' in member ? `${member.name}: ${member.why}` : member.name)).join('; ')
-  return { well: false, saw, wanted, remedy: 'make a master reachable by SSH' }
+  return { well: false, saw, wanted: expectedText, remedy: 'make a master reachable by SSH' }
 }

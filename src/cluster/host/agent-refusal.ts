@@ -24,8 +24,8 @@ const refusalPattern =
   /(Incompatible agent info|Configuration change not permitted|Previous value of|Checkpointed resources ).*/
 
 export function parseRejectedAgentDiagnosis(output: string): RejectedAgentDiagnosis {
-  const { value, values } = parseKeyValues(output)
+  const { value, getValues } = parseKeyValues(output)
   // Only these messages are passed on, and they hold no secret.
-  const { exit } = parseUnitJournal(values('journal'), Number(value('uptime')), journalText => journalText)
-  return { id: value('id'), refusal: refusalPattern.exec(exit?.quote ?? '')?.[0], latestLink: value('latest') ?? '' }
+  const { exit } = parseUnitJournal(getValues('journal'), Number(value('uptime')), journalText => journalText)
+  return { id: value('id'), refusal: refusalPattern.exec(exit?.excerpt ?? '')?.[0], latestLink: value('latest') ?? '' }
 }

@@ -70,7 +70,7 @@ export function describeFactChange({ name, before, after, file }: FactChange, pe
 
 /** Returns the command that deletes a new rule that blocks traffic, if the rule has only words that need no quotes. */
 export function buildFirewallRuleRemoval({ kind, name, after }: FactChange): string | undefined {
-  const isPlain = /^[\w.,:/! -]+$/.test(name) && name.startsWith(iptablesRulePrefix)
-  if (kind !== 'firewall' || after === null || !isPlain || !/ -A .* -j (DROP|REJECT)\b/.test(name)) return undefined
+  const isShellSafe = /^[\w.,:/! -]+$/.test(name) && name.startsWith(iptablesRulePrefix)
+  if (kind !== 'firewall' || after === null || !isShellSafe || !/ -A .* -j (DROP|REJECT)\b/.test(name)) return undefined
   return name.replace(' -A ', ' -D ')
 }

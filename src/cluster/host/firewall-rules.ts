@@ -3,7 +3,7 @@ import { BlockList, isIPv4 } from 'node:net'
 
 interface Rule {
   readonly chain: string
-  readonly conditions: readonly { readonly isNegated: boolean; readonly option: string; readonly value: string }[]
+  readonly conditions: readonly { readonly isNegated: boolean; readonly flag: string; readonly argument: string }[]
   /** Undefined if the rule only counts. */
   readonly target: string | undefined
 }
@@ -18,10 +18,10 @@ function parseRule(line: string): readonly Rule[] {
   const [, chain, conditionsText = '', jumpFlag, target] =
     /^-A (\S+)(.*?)(?: -([jg]) (\S+).*)?$/.exec(line.slice(0, 2000).replaceAll(/"(\\.|[^"\\])*"/g, 'text')) ?? []
   const conditions = [...conditionsText.matchAll(/(! )?(-\S+)(?: ([^-!\s]\S*(?: [^-!\s]\S*)?))?/g)].map(
-    ([, negation, option = '', value = '']) => ({
+    ([, negation, flag = '', argument = '']) => ({
       isNegated: negation !== undefined,
-      option,
-      value,
+      flag,
+      argument,
     }),
   )
   // Where a `goto` leads is not followed, so it may accept.
@@ -30,18 +30,18 @@ function parseRule(line: string): readonly Rule[] {
 
 /** The first packet of a TCP connection between two hosts. */
 interface Packet {
-  readonly from: string
-  readonly to: string
+  readonly sourceIp: string
+  readonly destinationIp: string
   readonly port: number
 }
 
 /** Returns true only if that is certain: a rule with a condition that is not understood may accept, but never rejects. */
 export const isRejectedByFirewall = (rules: FirewallRules, chain: 'INPUT' | 'OUTPUT', packet: Packet): boolean => {
   const rulesByChain = Map.groupBy(rules, rule => rule.chain)
-  const known = new Map<string, Fate>()
+  const fates = new Map<string, Fate>()
   const follow = (name: string): Fate => {
-    if (!known.has(name)) known.set(name, 'may pass').set(name, findFate(rulesByChain.get(name) ?? [], packet, follow))
-    return known.get(name) ?? 'may pass'
+    if (!fates.has(name)) fates.set(name, 'may pass').set(name, findFate(rulesByChain.get(name) ?? [], packet, follow))
+    return fates.get(name) ?? 'may pass'
   }
   return follow(chain) === 'rejected'
 }
@@ -51,8 +51,8 @@ type Fate = 'rejected' | 'may pass' | 'returns'
 function findFate(rules: FirewallRules, packet: Packet, follow: (chain: string) => Fate): Fate {
   let mayHaveReturned = false
   for (const { conditions, target } of rules) {
-    const conditionResults = conditions.map(({ isNegated, option, value }) => {
-      const isMet = isConditionMet(option, value, packet)
+    const conditionResults = conditions.map(({ isNegated, flag, argument }) => {
+      const isMet = isConditionMet(flag, argument, packet)
       return isMet === undefined ? undefined : isMet !== isNegated
     })
     if (target === undefined || conditionResults.includes(false)) continue
@@ -65,7 +65,7 @@ function findFate(rules: FirewallRules, packet: Packet, follow: (chain: string) 
   return 'returns'
 }
 
-function isConditionMet(option: string, value: string, { from, to, port }: Packet): boolean | undefined {
+function isConditionMet(option: string, value: string, { sourceIp, destinationIp, port }: Packet): boolean | undefined {
   switch (option) {
     case '-m':
       return ['tcp', 'udp', 'multiport', 'state', 'conntrack', 'comment'].includes(value) || undefined
@@ -74,9 +74,9 @@ function isConditionMet(option: string, value: string, { from, to, port }: Packe
     case '-p':
       return value === 'tcp'
     case '-s':
-      return isInSubnet(from, value)
+      return isInSubnet(sourceIp, value)
     case '-d':
-      return isInSubnet(to, value)
+      return isInSubnet(destinationIp, value)
     case '-i':
     case '-o':
       return value === 'lo' ? false : undefined

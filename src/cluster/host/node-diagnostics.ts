@@ -14,7 +14,7 @@ import {
   parseUnitJournal,
 } from './unit-journal.ts'
 
-const certificates = ['root', 'client'].map(name => `${dcosDataDir}/exhibitor-tls-artifacts/${name}-cert.pem`)
+const certificates = ['root', 'client'].map(certKind => `${dcosDataDir}/exhibitor-tls-artifacts/${certKind}-cert.pem`)
 
 export interface FullDisk {
   readonly mount: string
@@ -39,7 +39,7 @@ export interface SystemdUnitDiagnostics {
   /** The service's port, if it does not listen there. */
   readonly closedPort?: number | undefined
   /** Another process that is listening on the service's port. */
-  readonly takenBy?: { readonly port: number; readonly pid: number; readonly name: string } | undefined
+  readonly portHolder?: { readonly port: number; readonly pid: number; readonly name: string } | undefined
   /** Set if some files in the service's `folders` don't belong to the user that it runs as. */
   readonly owners?: { readonly found: string; readonly wanted: string; readonly folders: readonly string[] } | undefined
 }
@@ -69,7 +69,7 @@ export function parseNodeDiagnostics(output: string, redact: (logText: string) =
   const keyValues = parseKeyValues(output)
   const { said: outputEntries, value } = keyValues
   const listPathsOf = (keyPrefix: string) =>
-    outputEntries.flatMap(([name]) => (name.startsWith(`${keyPrefix} /`) ? [name.slice(keyPrefix.length + 1)] : []))
+    outputEntries.flatMap(([key]) => (key.startsWith(`${keyPrefix} /`) ? [key.slice(keyPrefix.length + 1)] : []))
   return {
     now: parsePositive(value('now')),
     ...(value('held') !== undefined && { isHeld: true }),
@@ -100,23 +100,23 @@ const parsePositive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.t
 
 function parseUnitEvidence(
   service: DiagnosedServiceName,
-  { value, values }: KeyValues,
+  { value, getValues }: KeyValues,
   redact: (logText: string) => string,
 ): SystemdUnitDiagnostics | undefined {
-  const [, servicePort, unit] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(value(`service ${service}`) ?? '') ?? []
+  const [, portText, unit] = /^(\d{1,5})(?: ([\w.@-]{1,200}))?$/.exec(value(`service ${service}`) ?? '') ?? []
   const getUnitProperty = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${service}`) ?? '')?.[1]
-  const uptime = parsePositive(value('uptime'))
+  const uptimeSeconds = parsePositive(value('uptime'))
   const getSecondsSince = (eventName: string): number | undefined => {
-    const timestamp = parsePositive(getUnitProperty(`${eventName}TimestampMonotonic`))
-    return uptime === undefined || timestamp === undefined ? undefined : Math.max(0, uptime - timestamp / 1e6)
+    const micros = parsePositive(getUnitProperty(`${eventName}TimestampMonotonic`))
+    return uptimeSeconds === undefined || micros === undefined ? undefined : Math.max(0, uptimeSeconds - micros / 1e6)
   }
   const isListening = value(`listens ${service}`) !== undefined
   const activeState = unit === undefined ? (isListening ? 'active' : 'inactive') : getUnitProperty('ActiveState')
-  if (servicePort === undefined || activeState === undefined) return undefined
+  if (portText === undefined || activeState === undefined) return undefined
 
-  const { exit, recentError } = parseUnitJournal(values(`journal ${service}`), uptime ?? 0, redact)
-  const [, takenPort, pid, name] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${service}`) ?? '') ?? []
-  const [found, wanted] = service === 'zookeeper' ? [value('owner'), value('user')] : []
+  const { exit, recentError } = parseUnitJournal(getValues(`journal ${service}`), uptimeSeconds ?? 0, redact)
+  const [, takenPort, pid, program] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${service}`) ?? '') ?? []
+  const [actual, wanted] = service === 'zookeeper' ? [value('owner'), value('user')] : []
   const isStopped = activeState === 'inactive' || activeState === 'failed'
   const isRestarting = /^(auto-restart|start-pre)/.test(getUnitProperty('SubState') ?? '')
   return {
@@ -124,11 +124,11 @@ function parseUnitEvidence(
     unit,
     state: isStopped ? 'stopped' : value(`frozen ${service}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
     seconds: getSecondsSince(isStopped ? 'InactiveEnter' : 'ExecMainStart'),
-    log: exit ? exit.quote : isListening || isStopped ? undefined : recentError,
+    log: exit ? exit.excerpt : isListening || isStopped ? undefined : recentError,
     exit,
-    closedPort: isListening ? undefined : Number(servicePort),
-    takenBy: name ? { port: Number(takenPort), pid: Number(pid), name } : undefined,
-    owners: found && wanted ? { found, wanted, folders: [...new Set(values('folder'))] } : undefined,
+    closedPort: isListening ? undefined : Number(portText),
+    portHolder: program ? { port: Number(takenPort), pid: Number(pid), name: program } : undefined,
+    owners: actual && wanted ? { found: actual, wanted, folders: [...new Set(getValues('folder'))] } : undefined,
   }
 }
 

@@ -64,7 +64,7 @@ export function parseNodeFacts(
   const keyValues = parseKeyValues(output)
   const { value } = keyValues
   if (value('complete') === undefined) return undefined
-  const serviceRows = keyValues.values('service').map(serviceLine => serviceLine.split(' '))
+  const serviceRows = keyValues.getValues('service').map(serviceLine => serviceLine.split(' '))
   const limitFacts = parseLimits(keyValues)
   const rawFacts = [
     ...parseFirewall(keyValues),
@@ -94,7 +94,7 @@ export function parseNodeFacts(
     isHealthy:
       serviceRows.length > 0 &&
       serviceRows.every(([, , openFileCount]) => openFileCount !== undefined) &&
-      keyValues.values('unit').every(unitLine => unitLine.endsWith(' active')) &&
+      keyValues.getValues('unit').every(unitLine => unitLine.endsWith(' active')) &&
       !limitFacts.some(limitFact => limitFact.value === usedUp),
     services: serviceRows.map(([service]) => service).join(' '),
   }
@@ -103,11 +103,11 @@ export function parseNodeFacts(
 export const iptablesRulePrefix = 'iptables '
 
 function parseFirewall(keyValues: KeyValues): readonly NodeFact[] {
-  const iptablesRules = keyValues.values('iptables').map(iptablesLine => {
+  const iptablesRules = keyValues.getValues('iptables').map(iptablesLine => {
     const rule = iptablesLine.replace(/ :(\w+) (\w+) \[.*/, ' -P $1 $2')
     return `${iptablesRulePrefix}${`-t ${rule}`.replace(/^-t filter /, '')}`
   })
-  return [...iptablesRules, ...keyValues.values('nft').map(rule => `nft ${rule}`)].map(name => ({
+  return [...iptablesRules, ...keyValues.getValues('nft').map(rule => `nft ${rule}`)].map(name => ({
     kind: 'firewall',
     name,
     value: '',
@@ -115,9 +115,9 @@ function parseFirewall(keyValues: KeyValues): readonly NodeFact[] {
 }
 
 function parseFolders(keyValues: KeyValues): readonly NodeFact[] {
-  const splitValues = (key: string) => keyValues.values(key).map(line => line.split('/|'))
+  const splitValues = (key: string) => keyValues.getValues(key).map(line => line.split('/|'))
   const mountFacts = splitValues('mount').map(([folder, mount = '']): NodeFact => {
-    const isReadOnly = keyValues.values('read-only').includes(`${folder}/`)
+    const isReadOnly = keyValues.getValues('read-only').includes(`${folder}/`)
     return { kind: 'mount', name: `mount of ${folder}`, value: isReadOnly ? `${mount}, read-only` : mount }
   })
   const owners = [...Map.groupBy(splitValues('owner'), ([folder]) => folder)].flatMap(([folder, rows]): NodeFact[] => {
@@ -152,8 +152,8 @@ function parseLimits(keyValues: KeyValues): readonly NodeFact[] {
     if (softLimit === undefined) return []
     const limitFact: NodeFact = { kind: 'limit', name: `limit of ${resource} for ${currentService}`, value: softLimit }
     if (resource !== 'open files') return [limitFact]
-    const value = openFileCount >= 0.95 * Number(softLimit) ? usedUp : 'available'
-    return [{ kind: 'limit', name: `file descriptors of ${currentService}`, value }, limitFact]
+    const availability = openFileCount >= 0.95 * Number(softLimit) ? usedUp : 'available'
+    return [{ kind: 'limit', name: `file descriptors of ${currentService}`, value: availability }, limitFact]
   })
 }
 
@@ -181,12 +181,12 @@ function parseUnitFiles(keyValues: KeyValues): readonly NodeFact[] {
     const isOfRelease =
       file.startsWith(`${dcosInstallDir}/`) || (currentUnit.startsWith(dcosUnitPrefix) && file.endsWith('.service'))
     const origin = { file, ...(isOfRelease && ({ isOfRelease } as const)) }
-    const isInline = lineKey === 'setting' && text.startsWith('Environment=')
-    const words = isInline ? (text.slice('Environment='.length).match(/"[^"]*"|(?:[^\s"]|"[^"]*")+/g) ?? []) : [text]
+    const isInlineEnv = lineKey === 'setting' && text.startsWith('Environment=')
+    const words = isInlineEnv ? (text.slice('Environment='.length).match(/"[^"]*"|(?:[^\s"]|"[^"]*")+/g) ?? []) : [text]
     const assignments = words.flatMap(assignmentText => parseAssignment(assignmentText.replace(/^"(.*)"$/s, '$1')))
     for (const [name, settingValue] of assignments) {
       const factName = `${name} of ${currentUnit}`
-      if (isInline || lineKey === 'variable') {
+      if (isInlineEnv || lineKey === 'variable') {
         const isPerNode = /RESOURCES|ATTRIBUTES|DOMAIN|HOSTNAME/.test(name)
         facts.push({
           ...toSetting(factName, settingValue, harmlessVariables.test(name)),
@@ -205,10 +205,10 @@ function parseUnitFiles(keyValues: KeyValues): readonly NodeFact[] {
 
 const parseZookeeperSettings = (keyValues: KeyValues): readonly NodeFact[] => [
   ...keyValues
-    .values('myid')
+    .getValues('myid')
     .map((myid): NodeFact => ({ kind: 'setting', name: 'myid', value: myid || 'missing', isPerNode: true })),
   ...keyValues
-    .values('zoo')
+    .getValues('zoo')
     .flatMap(parseAssignment)
     // The name of the dynamic file has the number of the last change.
     .filter(([name]) => name !== 'dynamicConfigFile')
@@ -219,7 +219,7 @@ const parseZookeeperSettings = (keyValues: KeyValues): readonly NodeFact[] => [
 const passingServicePattern = /@|^(dcos|run-|systemd-|packagekit|polkit|fwupd|apt-|dnf-|man-db|logrotate)/
 
 function parseSystem(keyValues: KeyValues): readonly NodeFact[] {
-  const fileLines = keyValues.values('line').map(prefixedLine => prefixedLine.split(/:(.*)/s))
+  const fileLines = keyValues.getValues('line').map(prefixedLine => prefixedLine.split(/:(.*)/s))
   const linesOf = (path: string) =>
     fileLines.flatMap(([filePath, line = '']) => (filePath === path ? [line.replaceAll(/\s+/g, ' ')] : []))
   const osName = linesOf('/etc/os-release')
@@ -227,7 +227,7 @@ function parseSystem(keyValues: KeyValues): readonly NodeFact[] {
     .find(([variableName]) => variableName === 'PRETTY_NAME')?.[1]
   const nameServers = linesOf('/etc/resolv.conf').flatMap(line => /^nameserver (\S+)/.exec(line)?.[1] ?? [])
   const dcosVersion = parseDcosVersionFile(linesOf(`/${dcosVersionFile}`).join(''))
-  const watchedUnits = keyValues.values('unit').map(unitLine => unitLine.split(' ')[0])
+  const watchedUnits = keyValues.getValues('unit').map(unitLine => unitLine.split(' ')[0])
   const factGroups: readonly (NodeFact | readonly NodeFact[])[] = [
     { kind: 'network', name: 'name servers', value: nameServers.toSorted().join(' ') || 'none' },
     { kind: 'network', name: '/etc/hosts', value: linesOf('/etc/hosts').join('\n'), isHidden: true, isPerNode: true },
@@ -242,7 +242,7 @@ function parseSystem(keyValues: KeyValues): readonly NodeFact[] {
         ? [{ kind: 'system', name, value: fileLine.replaceAll(/\s+/g, ' '), ...(isPerNode && { isPerNode }) }]
         : []
     }),
-    ...keyValues.values('route').map((routeLine): NodeFact => {
+    ...keyValues.getValues('route').map((routeLine): NodeFact => {
       const isPerNode = routeLine.startsWith('default')
       return {
         kind: 'network',
@@ -251,20 +251,20 @@ function parseSystem(keyValues: KeyValues): readonly NodeFact[] {
         ...(isPerNode && { isPerNode }),
       }
     }),
-    ...keyValues.values('package').map((packageLine): readonly NodeFact[] => {
-      const [packageName, value] = packageLine.split(' ')
-      return value ? [{ kind: 'package', name: `package ${packageName}`, value }] : []
+    ...keyValues.getValues('package').map((packageLine): readonly NodeFact[] => {
+      const [packageName, version] = packageLine.split(' ')
+      return version ? [{ kind: 'package', name: `package ${packageName}`, value: version }] : []
     }),
-    ...keyValues.values('program').map((programLine): NodeFact => {
-      const [programName, value = 'missing'] = programLine.split(' ')
-      return { kind: 'package', name: `program ${programName}`, value }
+    ...keyValues.getValues('program').map((programLine): NodeFact => {
+      const [programName, programPath = 'missing'] = programLine.split(' ')
+      return { kind: 'package', name: `program ${programName}`, value: programPath }
     }),
     ...keyValues
-      .values('failed')
+      .getValues('failed')
       .filter(failedUnit => !passingServicePattern.test(failedUnit) && !watchedUnits.includes(failedUnit))
       .map((failedUnit): NodeFact => ({ kind: 'system', name: `${failedUnit} has failed`, value: '' })),
     ...keyValues
-      .values('running')
+      .getValues('running')
       .filter(unit => unit.endsWith('.service') && !passingServicePattern.test(unit) && !watchedUnits.includes(unit))
       .map((runningUnit): NodeFact => ({ kind: 'service', name: `running ${runningUnit}`, value: '' })),
   ]
@@ -272,7 +272,7 @@ function parseSystem(keyValues: KeyValues): readonly NodeFact[] {
 }
 
 const parseDetectedAddress = (keyValues: KeyValues): readonly NodeFact[] =>
-  keyValues.values('detect_ip').map(detectedAddress => ({
+  keyValues.getValues('detect_ip').map(detectedAddress => ({
     kind: 'network',
     name: 'output of detect_ip',
     value: detectedAddress || 'nothing',
@@ -284,14 +284,14 @@ function parseListeners(keyValues: KeyValues, serviceRows: readonly (readonly st
   const isStablePort = (port: string) =>
     serviceRows.some(([, servicePort]) => servicePort === port) ||
     (Number(port) < (isAgent ? 1025 : 32768) && port !== '2888')
-  const sockets = keyValues.values('listener').flatMap(socketLine => {
+  const sockets = keyValues.getValues('listener').flatMap(socketLine => {
     const [, address, port] = /^(.*):(\d{1,5})$/.exec(socketLine.split(/ +/)[3] ?? '') ?? []
     const program = /\(\("([^"]{1,20})"/.exec(socketLine)?.[1] ?? 'the kernel'
-    return port && isStablePort(port) ? [{ port, text: `${program} at ${address}` }] : []
+    return port && isStablePort(port) ? [{ port, listenerText: `${program} at ${address}` }] : []
   })
   return [...Map.groupBy(sockets, ({ port }) => port)].map(([port, portSockets]) => ({
     kind: 'listener',
     name: `port ${port}`,
-    value: [...new Set(portSockets.map(({ text }) => text))].toSorted().join(', '),
+    value: [...new Set(portSockets.map(({ listenerText }) => listenerText))].toSorted().join(', '),
   }))
 }

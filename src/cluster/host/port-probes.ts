@@ -34,21 +34,21 @@ const failuresByMessage: ReadonlyMap<string, ProbeFailure> = new Map(Object.entr
 export interface HostNetwork {
   readonly address: string
   readonly openPorts: ReadonlySet<number>
-  readonly firewall: FirewallRules
+  readonly firewallRules: FirewallRules
   /** Returns undefined if the connection was not tried. */
   getOutcome(target: ProbeTarget): 'open' | ProbeFailure | undefined
 }
 
 /** Parses the output of the functions of scripts/ports.sh. */
 export function parseHostNetwork(address: string, output: string): HostNetwork {
-  const { values } = parseKeyValues(output)
+  const { getValues } = parseKeyValues(output)
   const messageByTarget = new Map(
     [...output.matchAll(/^(?:bash: (?:line \d+: )?)?\/dev\/tcp\/(\S+): (.+)$/gm)].map(([, at, words]) => [at, words]),
   )
   return {
     address,
-    openPorts: new Set(values('listening').map(hexPort => Number.parseInt(hexPort, 16))),
-    firewall: parseFirewallRules(values('rule')),
+    openPorts: new Set(getValues('listening').map(hexPort => Number.parseInt(hexPort, 16))),
+    firewallRules: parseFirewallRules(getValues('rule')),
     getOutcome({ host, port }) {
       const probeMessage = messageByTarget.get(`${host}/${port}`) ?? ''
       return probeMessage === 'open' ? probeMessage : failuresByMessage.get(probeMessage)
@@ -68,9 +68,9 @@ export function findFailureAtOccasionalPort(
   const outcome = source.getOutcome(target)
   if (outcome === 'open') return undefined
   if (outcome !== 'refused' || destination.openPorts.has(target.port)) return outcome
-  const packet = { from: source.address, to: destination.address, port: target.port }
-  return isRejectedByFirewall(source.firewall, 'OUTPUT', packet) ||
-    isRejectedByFirewall(destination.firewall, 'INPUT', packet)
+  const packet = { sourceIp: source.address, destinationIp: destination.address, port: target.port }
+  return isRejectedByFirewall(source.firewallRules, 'OUTPUT', packet) ||
+    isRejectedByFirewall(destination.firewallRules, 'INPUT', packet)
     ? 'rejected by iptables'
     : undefined
 }

@@ -20,7 +20,7 @@ export const recentErrorsScript = withVariables(readScript(import.meta, 'scripts
 
 export interface RecentError {
   readonly program: string
-  readonly quote: string
+  readonly excerpt: string
   readonly count: number
 }
 
@@ -37,15 +37,15 @@ export function parseRecentErrors(
   redact: (text: string) => string,
 ): readonly RecentError[] {
   const newErrors = parseKeyValues(output).said.flatMap(([lineKey, lineValue]) => {
-    const [, firstSecondsAgo, repeatCount, program, text] =
+    const [, firstSecondsAgo, repeatCount, program, logMessage] =
       (lineKey === 'error' && /^(-?\d{1,12}) (\d{1,9}) ([^\s[:]{1,40})(?:\[\d{1,9}\])?: (.+)$/s.exec(lineValue)) || []
-    if (program === undefined || text === undefined || Number(firstSecondsAgo) > healthySecondsAgo) return []
-    const isKnown = knownFaultPatterns.some(faultPattern => new RegExp(faultPattern).test(text))
-    return [{ program, text, count: Number(repeatCount), isKnown }]
+    if (program === undefined || logMessage === undefined || Number(firstSecondsAgo) > healthySecondsAgo) return []
+    const isKnownFault = knownFaultPatterns.some(faultPattern => new RegExp(faultPattern).test(logMessage))
+    return [{ program, text: logMessage, count: Number(repeatCount), isKnown: isKnownFault }]
   })
   return newErrors
     .toSorted((a, b) => Number(b.isKnown) - Number(a.isKnown) || b.count - a.count)
     .slice(0, 10)
-    .map(({ program, text, count }) => ({ program, count, quote: toQuote([redact(text)], maxQuoteLength) }))
-    .filter(({ quote }) => quote !== '')
+    .map(({ program, text, count }) => ({ program, count, excerpt: toQuote([redact(text)], maxQuoteLength) }))
+    .filter(({ excerpt }) => excerpt !== '')
 }

@@ -46,6 +46,6 @@ interface MemberServer {
 
 export function buildMemberServiceLayout(server: MemberServer): ScriptVariables {
   const { unit = '', clientPort, runAs, dataDir, dataLogDir = dataDir, config = '' } = server
-  const services = `zookeeper/${unit.replace(/\.service$/, '')}/${clientPort}`
-  return { services, dataDir, logDir: dataLogDir, config, owner: runAs, workDir: '', others: '' }
+  const serviceSpec = `zookeeper/${unit.replace(/\.service$/, '')}/${clientPort}`
+  return { services: serviceSpec, dataDir, logDir: dataLogDir, config, owner: runAs, workDir: '', others: '' }
 }

@@ -10,13 +10,13 @@ export interface ProcessExit {
   readonly exitText: string
   readonly secondsAgo: number
   /** The number of such ends since the unit was last stopped on purpose, within `exitWindowSeconds` before this one. */
-  readonly count: number
+  readonly exitCount: number
   /** True while it may only be waiting for other units, which it does by failing before its main process starts. */
   readonly mayBeWaiting?: boolean
   /** True if it has done only that since the boot, and not for long. */
   readonly isWaitingAtBoot?: boolean
   /** The most informative of the process's own last lines. */
-  readonly quote: string | undefined
+  readonly excerpt: string | undefined
 }
 
 export interface UnitJournal {
@@ -33,7 +33,7 @@ const maxWaitingAtBootSeconds = 60
 
 interface Entry {
   /** Seconds since the boot. */
-  readonly uptime: number
+  readonly uptimeSeconds: number
   readonly isSystemd: boolean
   readonly text: string
 }
@@ -41,7 +41,7 @@ interface Entry {
 /** One start of a unit, and all that was logged until the next. */
 interface Attempt {
   readonly startedAt: number
-  readonly lines: Entry[]
+  readonly logEntries: Entry[]
   end?: { readonly uptime: number; readonly exitText: string; readonly isBeforeMain: boolean }
   isStoppedOnPurpose?: true
 }
@@ -51,16 +51,16 @@ interface Attempt {
  * @param redact removes secrets from a text. It gets whole lines together, since a secret may span several.
  */
 export function parseUnitJournal(
-  lines: readonly string[],
+  journalLines: readonly string[],
   uptimeSeconds: number,
   redact: (text: string) => string,
 ): UnitJournal {
-  const startAttempts = splitIntoAttempts(withoutProbes(lines.toReversed().flatMap(parseEntry)))
+  const startAttempts = splitIntoAttempts(withoutProbes(journalLines.toReversed().flatMap(parseEntry)))
   const currentAttempt = startAttempts.at(-1)
   const toRedactedLines = (entries: readonly Entry[]) => redact(entries.map(({ text }) => text).join('\n')).split('\n')
-  const currentEntries = currentAttempt && !currentAttempt.end ? currentAttempt.lines : []
-  const recentTexts = currentEntries.some(({ uptime }) => uptimeSeconds - uptime < errorWindowSeconds)
-    ? toRedactedLines(currentEntries.filter(({ uptime }) => uptimeSeconds - uptime < errorWindowSeconds))
+  const currentEntries = currentAttempt && !currentAttempt.end ? currentAttempt.logEntries : []
+  const recentTexts = currentEntries.some(({ uptimeSeconds: uptime }) => uptimeSeconds - uptime < errorWindowSeconds)
+    ? toRedactedLines(currentEntries.filter(({ uptimeSeconds: uptime }) => uptimeSeconds - uptime < errorWindowSeconds))
     : []
   const errorLine = findKnownFault(recentTexts) ?? recentTexts.findLast(logLine => anyErrorPattern.test(logLine))
   const failed = listRelevantFailures(startAttempts, uptimeSeconds)
@@ -71,17 +71,17 @@ export function parseUnitJournal(
     exit: last?.end && {
       exitText: last.end.exitText,
       secondsAgo: Math.max(0, uptimeSeconds - last.end.uptime),
-      count: failed.length,
+      exitCount: failed.length,
       mayBeWaiting: waitedSeconds < maxWaitingSeconds,
       isWaitingAtBoot: waitedSeconds < maxWaitingAtBootSeconds && failed[0] === startAttempts[0],
-      quote: quoteLastWords(toRedactedLines(last.lines)),
+      excerpt: quoteLastWords(toRedactedLines(last.logEntries)),
     },
   }
 }
 
 function parseEntry(line: string): readonly Entry[] {
   const [, uptimeText, program, text] = /^\[ *(\d{1,12}\.\d{1,9})\] \S{1,255} (\S{1,255}): (.*)$/s.exec(line) ?? []
-  return text === undefined ? [] : [{ uptime: Number(uptimeText), isSystemd: program === 'systemd[1]', text }]
+  return text === undefined ? [] : [{ uptimeSeconds: Number(uptimeText), isSystemd: program === 'systemd[1]', text }]
 }
 
 function withoutProbes(entries: readonly Entry[]): readonly Entry[] {
@@ -96,20 +96,20 @@ function withoutProbes(entries: readonly Entry[]): readonly Entry[] {
 function splitIntoAttempts(entries: readonly Entry[]): readonly Attempt[] {
   const attempts: Attempt[] = []
   for (const entry of entries) {
-    const { uptime, isSystemd, text } = entry
+    const { uptimeSeconds, isSystemd, text } = entry
     let attempt = attempts.at(-1)
     const isAttemptOver = attempt?.end !== undefined || attempt?.isStoppedOnPurpose
     if (!attempt || (isAttemptOver && isSystemd && /^(Starting|Started|Dependency failed) /.test(text))) {
-      attempt = { startedAt: uptime, lines: [] }
+      attempt = { startedAt: uptimeSeconds, logEntries: [] }
       attempts.push(attempt)
     }
-    if (!isSystemd) attempt.lines.push(entry)
+    if (!isSystemd) attempt.logEntries.push(entry)
     else if (/^Stop(ping|ped) /.test(text)) {
       // systemd also logs these when it restarts a unit by itself, but then the end is known already.
       if (!attempt.end) attempt.isStoppedOnPurpose = true
     } else if (!attempt.isStoppedOnPurpose) {
       const processEnd = parseEnd(text)
-      if (processEnd) attempt.end ??= { uptime, ...processEnd }
+      if (processEnd) attempt.end ??= { uptime: uptimeSeconds, ...processEnd }
     }
   }
   return attempts
@@ -157,13 +157,13 @@ const traceLinePattern = /^(\*\*\* |PC: |\.\.\. \d+ more|Node\.js v|\W*$)|Exitin
 const maxLinesAfterLastError = 5
 
 function quoteLastWords(lines: readonly string[]): string | undefined {
-  const texts = lines.filter(line => !traceLinePattern.test(line))
-  const lastLines = texts.slice(-maxLinesAfterLastError)
+  const messages = lines.filter(line => !traceLinePattern.test(line))
+  const lastLines = messages.slice(-maxLinesAfterLastError)
   const errorLine =
-    findKnownFault(texts) ??
+    findKnownFault(messages) ??
     lastLines.findLast(line => line.startsWith('Caused by: ')) ??
     lastLines.findLast(line => anyErrorPattern.test(line))
-  return toQuote(errorLine === undefined ? texts.slice(-3) : withRootException(errorLine, texts)) || undefined
+  return toQuote(errorLine === undefined ? messages.slice(-3) : withRootException(errorLine, messages)) || undefined
 }
 
 const exceptionPattern = /^(Caused by: )?(\w{1,40}\.){1,12}\w{1,60}(Exception|Error)\b/
@@ -205,17 +205,17 @@ const bootSeconds = 240
 
 /** Returns the units that are stopped, or whose process has ended repeatedly. */
 export function parseFailingUnits(
-  { values }: KeyValues,
+  { getValues }: KeyValues,
   uptimeSeconds: number,
   redact: (text: string) => string,
 ): readonly FailingUnit[] {
-  return values('other')
+  return getValues('other')
     .slice(0, 20)
     .flatMap(unitLine => {
       const [, unit, activeState] = /^([\w.@-]{1,200}) (\w{1,20})$/.exec(unitLine) ?? []
       if (unit === undefined) return []
-      const { exit } = parseUnitJournal(values(`journal ${unit}`), uptimeSeconds, redact)
+      const { exit } = parseUnitJournal(getValues(`journal ${unit}`), uptimeSeconds, redact)
       const isStopped = activeState === 'failed' || (activeState === 'inactive' && uptimeSeconds > bootSeconds)
-      return isStopped || (exit && exit.count > 1 && !exit.mayBeWaiting) ? [{ unit, isStopped, exit }] : []
+      return isStopped || (exit && exit.exitCount > 1 && !exit.mayBeWaiting) ? [{ unit, isStopped, exit }] : []
     })
 }

@@ -25,14 +25,14 @@ const minFreeInodes = 10
  * @param allFolderKeys the service's folders, which a repair covers at once
  */
 export function findFolderProblem(
-  { value, values }: KeyValues,
+  { value, getValues }: KeyValues,
   folderKey: string,
   allFolderKeys: readonly string[] = [folderKey],
 ): FolderProblem | 'unknown' | undefined {
   const path = value(`${folderKey} path`)
   const user = value(`${folderKey} user`)
   if (path === undefined || user === undefined) return 'unknown'
-  const folderPaths = [...new Set(allFolderKeys.flatMap(folderName => value(`${folderName} path`) ?? []))]
+  const folderPaths = [...new Set(allFolderKeys.flatMap(otherKey => value(`${otherKey} path`) ?? []))]
   const toFullPath = (file = '.') => (file === '.' ? path : `${path}/${file}`)
   if (value(`${folderKey} closed`))
     return { message: `can't open ${path} as ${user}`, fix: ['see what is missing or closed', shell`namei -l ${path}`] }
@@ -50,7 +50,7 @@ export function findFolderProblem(
       fix: ['remove that attribute', shell`chattr -R -${attribute} ${folderPaths}`],
     }
 
-  const [fileOwner, deniedFile] = values(`${folderKey} denied`)[0]?.split(' ') ?? []
+  const [fileOwner, deniedFile] = getValues(`${folderKey} denied`)[0]?.split(' ') ?? []
   if (fileOwner !== undefined)
     return {
       message: `can't ${deniedFile === '.' ? 'write to' : 'use'} ${toFullPath(deniedFile)} as ${user}`,
@@ -64,9 +64,9 @@ export function findFolderProblem(
   if (freeBlocks === undefined) return 'unknown'
   // Btrfs and others count no inodes.
   if (totalInodes > 0 && freeInodes < minFreeInodes) return { message: `has no inodes left in ${path}` }
-  const [[, snapshotBytes = 0] = []] = values(`${folderKey} snapshot`)
+  const [[, snapshotBytes = 0] = []] = getValues(`${folderKey} snapshot`)
     .map(toNumbers)
-    .toSorted(([a = 0], [b = 0]) => b - a)
+    .toSorted(([mtime = 0], [otherMtime = 0]) => otherMtime - mtime)
   const neededBytes = minFreeBytes + snapshotBytes
   if (freeBlocks * blockBytes >= neededBytes) return undefined
   return { message: `needs ${Math.ceil(neededBytes / mebibyte)} MB free in ${path}, and has less` }

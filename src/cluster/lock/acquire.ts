@@ -36,14 +36,14 @@ import { raiseFencingTokenTo } from './zookeeper/token.ts'
 import { acquireZookeeperLock, adoptZookeeperLock, resumeZookeeperLock } from './zookeeper/write-lock.ts'
 
 export interface AcquiredLock {
-  readonly hold: LockHandle
+  readonly handle: LockHandle
   /** Releases the lock. Pass `waits` if the run is only paused, so that it keeps the lock. */
   release(runOutcome: 'ended' | 'waits'): Promise<void>
 }
 
 /** A lock that does nothing, for a run that never contacts the cluster. */
 export const noopLock: AcquiredLock = {
-  hold: { token: 0, lossSignal: new AbortController().signal, assertHeld: async () => {} },
+  handle: { token: 0, lossSignal: new AbortController().signal, assertHeld: async () => {} },
   release: async () => {},
 }
 
@@ -144,7 +144,7 @@ function toAcquiredLock(ctx: ClusterContext, session: ZookeeperSession, heldLock
       ? error
       : new LockLostError(`it could not be released: ${errorMessage(error)}`, run, error)
   return {
-    hold: heldLock.hold,
+    handle: heldLock.hold,
     async release(runOutcome) {
       if (lossSignal.aborted && runOutcome === 'waits') return // The lock is already lost, and the journal says why.
       try {
@@ -169,7 +169,7 @@ export async function lockForReading(
   await refuseIfLockedOnDisks(ctx, 'a paused run')
   const { hold, end } = await acquireReadLock({ ...buildLockOptions(session, runId), runbook: plan.runbook })
   return {
-    hold,
+    handle: hold,
     release: () =>
       end().catch(error => {
         // The lock will expire with its session, which nobody keeps alive any more.
@@ -179,8 +179,8 @@ export async function lockForReading(
   }
 }
 
-export const buildDiskLockOptions = ({ runbook, cluster }: DcosPlan, run: string) => ({
-  run,
+export const buildDiskLockOptions = ({ runbook, cluster }: DcosPlan, runId: string) => ({
+  run: runId,
   runbook,
   cluster: cluster.id,
   who: whoami(),
@@ -205,7 +205,7 @@ export async function takeReadLockOnMasterDisks(
       throw error
     })
   return {
-    hold,
+    handle: hold,
     release: () =>
       release().catch(error =>
         process.emitWarning(

@@ -60,14 +60,14 @@ function buildHintsSafestFirst(
   workstation: WorkstationInfo,
   goodBackupId: string | undefined,
 ): readonly Suggestion[] {
-  const generalHints = suggestForInactiveRun(lockingRun, workstation)
-  if (!isDestructiveRestore(lockingRun.restores)) return generalHints
+  const generalSuggestions = suggestForInactiveRun(lockingRun, workstation)
+  if (!isDestructiveRestore(lockingRun.restores)) return generalSuggestions
   const { only, how } = lockingRun.restores
-  const path = only.startsWith('path:') && only.slice('path:'.length)
+  const restorePath = only.startsWith('path:') && only.slice('path:'.length)
   const isLocalRun = workstation.hasJournal && lockingRun.who.host === workstation.host
   const harmText = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
   return [
-    suggest`the ${describeLockPurpose(lockingRun)} ${harmText}; first see what it did:  dcosctl backup diff ${goodBackupId ?? 'latest'} ${toFlags({ path })}`,
+    suggest`the ${describeLockPurpose(lockingRun)} ${harmText}; first see what it did:  dcosctl backup diff ${goodBackupId ?? 'latest'} ${toFlags({ path: restorePath })}`,
     suggest`unless that was meant, end it:  dcosctl run abandon ${lockingRun.run} ${isLocalRun ? [] : '--lost'} --reason '…'`,
     goodBackupId === undefined
       ? suggest`then see which backup was the last before it:  dcosctl backup list`
@@ -78,13 +78,13 @@ function buildHintsSafestFirst(
 
 /** Returns suggestions for a run that no process is executing. */
 function suggestForInactiveRun({ run, runbook, who }: Run, workstation: WorkstationInfo): readonly Suggestion[] {
-  const abandon = shell`dcosctl run abandon ${run} --reason '…'`
+  const abandonCmd = shell`dcosctl run abandon ${run} --reason '…'`
   const releaseCommand = shell`dcosctl run abandon ${run} --lost --reason '…'`
   const { isBackup } = getRunbookTraits({ runbook })
   const isFromThisHost = who.host === workstation.host
   if (workstation.hasJournal) {
-    if (isBackup && isFromThisHost) return [suggest`end it:  ${abandon}`]
-    if (isFromThisHost) return [suggest`continue it:  dcosctl run resume ${run}`, suggest`or give up:  ${abandon}`]
+    if (isBackup && isFromThisHost) return [suggest`end it:  ${abandonCmd}`]
+    if (isFromThisHost) return [suggest`continue it:  dcosctl run resume ${run}`, suggest`or give up:  ${abandonCmd}`]
     return [suggest`if ${who.host} no longer works on it, take it over:  dcosctl run adopt ${run}`]
   }
   if (isFromThisHost && who.user === workstation.user)
@@ -92,8 +92,8 @@ function suggestForInactiveRun({ run, runbook, who }: Run, workstation: Workstat
   const locationText = isFromThisHost ? `as ${who.user}` : `on ${who.host}`
   return [
     ...(isBackup
-      ? [suggest`${locationText}:  ${abandon}`]
-      : [suggest`${locationText}:  dcosctl run resume ${run}`, suggest`or ${locationText}, give up:  ${abandon}`]),
+      ? [suggest`${locationText}:  ${abandonCmd}`]
+      : [suggest`${locationText}:  dcosctl run resume ${run}`, suggest`or ${locationText}, give up:  ${abandonCmd}`]),
     ...(isFromThisHost || isBackup
       ? []
       : [
@@ -112,9 +112,9 @@ function buildCopyJournalCommand({ user, host }: LockOwner, { journal }: Worksta
 export function getWorkstationInfo(cluster: string, run: string): WorkstationInfo {
   const { user, host } = whoami()
   const folder = getRunFolder(getRunsFolder(process.env, cluster), run)
-  const file = statSync(getJournalPath(folder), { throwIfNoEntry: false })
+  const journalStat = statSync(getJournalPath(folder), { throwIfNoEntry: false })
   const journal = { localPath: folder, remotePath: relative(homedir(), getRunFolder(getRunsFolder({}, cluster), run)) }
-  return { user, host, hasJournal: file !== undefined && file.size > 0, journal, isAlive: isProcessAlive }
+  return { user, host, hasJournal: journalStat !== undefined && journalStat.size > 0, journal, isAlive: isProcessAlive }
 }
 
 /**
@@ -139,6 +139,6 @@ export function addLockSuggestions(error: unknown, cluster: { readonly name: str
     claim.cluster === cluster.id
       ? suggestForLock(claim, driver, getWorkstationInfo(cluster.name, claim.run))
       : suggestForOtherClusterLock(claim)
-  const output = [state, driver ? undefined : getRunbookTraits(claim).ifAbandoned].filter(line => line !== undefined)
+  const output = [state, driver ? undefined : getRunbookTraits(claim).abandonNote].filter(line => line !== undefined)
   return new DcosctlError(code, { what: message, state: output.join('\n'), next: suggestions, cause: lockError })
 }

@@ -69,7 +69,7 @@ const pickLockFields = <S extends string>({
 
 /** Returns text like `upgrade` or `restore of path:/shop from BACKUP with --how mirror`. */
 export function describeLockPurpose({ runbook, restores }: Pick<LockRecord, 'runbook' | 'restores'>): string {
-  if (!restores) return getRunbookTraits({ runbook }).noun ?? runbook
+  if (!restores) return getRunbookTraits({ runbook }).runNoun ?? runbook
   const { only, backup, how } = restores
   return `restore of ${shellQuoteIfNeeded(only)} from ${backup}${how === 'merge' ? '' : ` with --how ${how}`}`
 }

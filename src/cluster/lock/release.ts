@@ -38,4 +38,4 @@ async function tryToRelease(ctx: ClusterContext, runId: string): Promise<boolean
  * the disks first, so every host can tell that it has ended.
  */
 export const hasRunReleasedDiskLock = async (ctx: ClusterContext, runId: string): Promise<boolean> =>
-  (await readDiskLocks(ctx)).asked.some(({ releasedRuns }) => releasedRuns.includes(runId))
+  (await readDiskLocks(ctx)).reached.some(({ releasedRuns }) => releasedRuns.includes(runId))

@@ -48,8 +48,8 @@ export async function findZookeeperLockProblem(ctx: ClusterContext): Promise<Err
  * The server checks each step's ACL before that, so it decides by its own rules, and changes nothing.
  */
 async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
-  const { root, token, reading } = lockZnodePaths
-  const parentPaths = [root, token, reading]
+  const { rootPath, token, reading } = lockZnodePaths
+  const parentPaths = [rootPath, token, reading]
   const stats = await Promise.all(parentPaths.map(parentPath => session.exists(parentPath)))
   const [trialLockPath, data] = [`${reading}/${randomBytes(8).toString('hex')}`, Buffer.alloc(0)]
   const multiOperations: readonly MultiOp[] = [
@@ -57,7 +57,7 @@ async function rehearseReadLock(session: ZookeeperSession): Promise<void> {
     { create: trialLockPath, data, mode: 'ephemeral' },
     { remove: trialLockPath, version: 1 },
   ]
-  await session.multi(multiOperations, undefined, `writing to ${root}`).catch((error: unknown) => {
+  await session.multi(multiOperations, undefined, `writing to ${rootPath}`).catch((error: unknown) => {
     // NodeExistsError: another run has just created a parent. NoNodeError: the chroot is missing, which is no refusal.
     if (![BadVersionError, NodeExistsError, NoNodeError].some(errorClass => error instanceof errorClass)) throw error
   })

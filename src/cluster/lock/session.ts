@@ -73,10 +73,10 @@ export async function reopenLockSession(ctx: ClusterContext, runFolder: string):
   }
 }
 
-export const buildLockOptions = (session: ZookeeperSession, run: string) => ({
+export const buildLockOptions = (session: ZookeeperSession, runId: string) => ({
   session,
   clock: bootTimeClock,
-  run,
+  run: runId,
   who: whoami(),
   now: () => new Date(),
 })
@@ -104,8 +104,8 @@ export const isZookeeperRefusal = (error: unknown): error is ZooKeeperError =>
  */
 export async function isZookeeperStoppedOnMajority(ctx: ClusterContext): Promise<boolean> {
   const results = await Promise.allSettled(ctx.file.masters.map(({ name }) => fetchZookeeperState(ctx, name)))
-  const closedPorts = results.filter(result => result.status === 'rejected' && result.reason instanceof PortClosedError)
-  return closedPorts.length > results.length / 2
+  const stopped = results.filter(result => result.status === 'rejected' && result.reason instanceof PortClosedError)
+  return stopped.length > results.length / 2
 }
 
 /**
@@ -200,12 +200,12 @@ async function verifySessionCluster(
   runFolder: string | undefined,
 ): Promise<ZookeeperSession> {
   const expectedId = getExpectedClusterId(ctx)
-  const id = expectedId && (await readClusterId(session))
-  if (id !== undefined && id !== expectedId && ctx.temporaryClusterIds?.has(id))
-    throw new NoClusterIdError(`ZooKeeper belongs to the newly installed cluster ${id}`)
-  if (id !== expectedId) {
+  const actualClusterId = expectedId && (await readClusterId(session))
+  if (actualClusterId !== undefined && actualClusterId !== expectedId && ctx.temporaryClusterIds?.has(actualClusterId))
+    throw new NoClusterIdError(`ZooKeeper belongs to the newly installed cluster ${actualClusterId}`)
+  if (actualClusterId !== expectedId) {
     throw refusedError(
-      `This is the wrong cluster: ZooKeeper's cluster id is ${id}, and the cluster file says ${ctx.file.cluster.id}.`,
+      `This is the wrong cluster: ZooKeeper's cluster id is ${actualClusterId}, and the cluster file says ${ctx.file.cluster.id}.`,
       'check cluster.id in the cluster file',
       recoverSuggestion,
     )
@@ -221,9 +221,9 @@ const getSessionFile = (runFolder: string): string => join(runFolder, 'session.j
  * Saves the ZooKeeper session's credentials for a resume. The file is private, because anybody with the session's
  * password could act as this run.
  */
-async function saveCredentials(folder: string, { credentials }: ZookeeperSession): Promise<void> {
-  await writeFile(getSessionFile(folder), JSON.stringify(credentials), { mode: 0o600 })
-  await chmod(getSessionFile(folder), 0o600)
+async function saveCredentials(runFolder: string, { credentials }: ZookeeperSession): Promise<void> {
+  await writeFile(getSessionFile(runFolder), JSON.stringify(credentials), { mode: 0o600 })
+  await chmod(getSessionFile(runFolder), 0o600)
 }
 
 /**

@@ -29,7 +29,7 @@ export async function makeLockVisibleOnDisks(
     },
   )
   return {
-    hold: zookeeperLock.hold,
+    handle: zookeeperLock.handle,
     async release(runOutcome) {
       // If this fails, the read lock expires within a minute.
       await diskLock?.withdraw().catch(() => {})

@@ -62,20 +62,20 @@ export async function lockZookeeperAndDisks(
         openLockSession(ctx, runFolder),
         error => isZookeeperDownError(error) || isLoginOrAclRefusal(error),
       )
-  let lock: AcquiredLock | undefined
+  let zookeeperLock: AcquiredLock | undefined
   try {
-    lock = session && (await ignoreMissing(lockForChanges(ctx, session, plan, runId), isLoginOrAclRefusal))
-    const tokenFloor = Math.max(lock?.hold.token ?? 0, replacesMasters ? getTokenAboveLostCounter() : 0)
-    const diskLockOptions = { ...buildDiskLockOptions(plan, runId), kind: 'changing', tokenFloor } as const
+    zookeeperLock = session && (await ignoreMissing(lockForChanges(ctx, session, plan, runId), isLoginOrAclRefusal))
+    const zkToken = Math.max(zookeeperLock?.handle.token ?? 0, replacesMasters ? getTokenAboveLostCounter() : 0)
+    const diskLockOptions = { ...buildDiskLockOptions(plan, runId), kind: 'changing', zkToken } as const
     const diskLock = await acquireDiskLock(ctx, diskLockOptions)
-    if (session && !lock)
+    if (session && !zookeeperLock)
       await ignoreMissing(refuseIfLockedInZookeeper(ctx, session, runId), isLoginOrAclRefusal).catch(async error => {
         await diskLock.release()
         throw error
       })
-    return combineLocks(ctx, runId, { session, lock }, diskLock)
+    return combineLocks(ctx, runId, { session, lock: zookeeperLock }, diskLock)
   } catch (error) {
-    await lock?.release('ended').catch(releaseError => process.emitWarning(errorMessage(releaseError)))
+    await zookeeperLock?.release('ended').catch(releaseError => process.emitWarning(errorMessage(releaseError)))
     await session?.close()
     throw error
   }
@@ -98,7 +98,7 @@ export type ResumeOrAdopt = keyof typeof resumeAndAdoptLockFunctions
 export async function relockZookeeperAndDisks(
   ctx: ClusterContext,
   runFolder: string,
-  run: string,
+  runId: string,
   resumeOrAdopt: ResumeOrAdopt,
   hasRunEnded: boolean,
   plan?: DcosPlan,
@@ -108,10 +108,10 @@ export async function relockZookeeperAndDisks(
     ? undefined
     : await ignoreMissing(open(ctx, runFolder), error => isZookeeperDownError(error) || isAccessDenied(error))
   try {
-    const lock = session && (await takeAfterEndedRun(ctx, () => ignoreMissing(take(ctx, session, run), isLockAbsent)))
+    const lock = session && (await takeAfterEndedRun(ctx, () => ignoreMissing(take(ctx, session, runId), isLockAbsent)))
     try {
-      const diskLock = await takeOnDisks(ctx, { run, who: whoami(), ...toTokenFloor(lock) })
-      return combineLocks(ctx, run, { session, lock }, diskLock)
+      const diskLock = await takeOnDisks(ctx, { run: runId, who: whoami(), ...toTokenFloor(lock) })
+      return combineLocks(ctx, runId, { session, lock }, diskLock)
     } catch (error) {
       if (hasRunEnded && lock && error instanceof LockNotHeldError) return { session, lock }
       throw error
@@ -140,7 +140,7 @@ async function takeAfterEndedRun<T>(ctx: ClusterContext, takeLock: () => Promise
  */
 const getTokenAboveLostCounter = (): number => Math.floor(Date.now() / 1000)
 
-const toTokenFloor = (firstLock: AcquiredLock | undefined) => (firstLock ? { tokenFloor: firstLock.hold.token } : {})
+const toTokenFloor = (zkLock: AcquiredLock | undefined) => (zkLock ? { zkToken: zkLock.handle.token } : {})
 
 /** Longer than an election. */
 const markPausedTimeoutMs = 10_000
@@ -159,7 +159,7 @@ function combineLocks(
   return {
     session,
     lock: {
-      hold: diskLock.hold,
+      handle: diskLock.hold,
       async release(runOutcome) {
         const { lossSignal } = diskLock.hold
         // The lock is lost; the journal says why.
@@ -168,7 +168,7 @@ function combineLocks(
         if (runOutcome === 'waits') {
           // Mark the ZooKeeper lock as paused. This fails while ZooKeeper is down, which is fine: a resume expects
           // that.
-          if (lock && !lock.hold.lossSignal.aborted)
+          if (lock && !lock.handle.lossSignal.aborted)
             await withTimeLimit(
               markPausedTimeoutMs,
               lock.release('waits'),

@@ -52,7 +52,7 @@ export async function findAgentIdentityProblems(
   defaultPolicy: 'equal' | 'additive' | undefined,
 ): Promise<readonly StartProblem[]> {
   try {
-    const [{ info, reserved }, nextResources, nextHostname] = await Promise.all([
+    const [{ info, reservedResources }, nextResources, nextHostname] = await Promise.all([
       agentStart.readCheckpoints(),
       predictResources(agentStart),
       predictHostname(agentStart),
@@ -63,16 +63,16 @@ export async function findAgentIdentityProblems(
       agentStart.getFile('reconfiguration_policy')?.startsWith(`${dcosInstallDir}/`) ??
       !agentStart.flags.has('reconfiguration_policy')
     const changes = info ? findRefusedIdentityChanges(info, nextIdentity, (isReplaced && defaultPolicy) || written) : []
-    const lostReservations = [...reserved].flatMap(([resourceName, value]) => {
+    const lostReservations = [...reservedResources].flatMap(([resourceName, amount]) => {
       const totalAmount = nextIdentity.resources.get(resourceName)
       // Resource providers add disks of their own.
-      if (totalAmount === undefined || containsMesosValue(totalAmount, value)) return []
-      return { flag: 'resources', message: `frameworks have reserved ${formatMesosValue(value)} of ${resourceName}` }
+      if (totalAmount === undefined || containsMesosValue(totalAmount, amount)) return []
+      return { flag: 'resources', message: `frameworks have reserved ${formatMesosValue(amount)} of ${resourceName}` }
     })
     return await collectProblems([
       (changes.length > 0 ? changes : lostReservations).map(({ flag, message }) => ({
         message,
-        fix: { edit: findFileToEdit(agentStart, flag) },
+        fix: { fileToEdit: findFileToEdit(agentStart, flag) },
       })),
       ...nextResources.map(
         async ({ disk }) =>
@@ -103,8 +103,8 @@ function findFileToEdit({ getFile, isChanged }: MesosStart, flag: string): strin
 const nameSchema = z.object({ name: z.string() })
 const domainSchema = z.object({ fault_domain: z.object({ region: nameSchema, zone: nameSchema }) })
 
-function parseDomain(text: string): string {
-  const domain = domainSchema.safeParse(parseJsonObject(text)).data?.fault_domain
+function parseDomain(domainJson: string): string {
+  const domain = domainSchema.safeParse(parseJsonObject(domainJson)).data?.fault_domain
   if (!domain) throw new InvalidMesosValueError('it needs a fault_domain with a region and a zone')
   return `${domain.region.name}/${domain.zone.name}`
 }
@@ -192,10 +192,10 @@ async function predictMeasuredDisks(
   const volumeRoots = [...(mountsText ?? '').matchAll(/^\S+ (\/dcos\/volume\d+) /gm)].map(([, root = '']) => root)
   const measure = async (path: string) => toScalar(Math.floor((await measureDisk(start, path)).freeKib / 1024) - 100)
   return Promise.all([
-    measure(workDir).then(value => ({ name: 'disk', role, value })),
-    ...volumeRoots.map(async root => {
-      const value = cachedResources.find(({ disk }) => disk?.root === root)?.value ?? (await measure(root))
-      return { name: 'disk', role, disk: { root, isMount: true }, value }
+    measure(workDir).then(freeMib => ({ name: 'disk', role, value: freeMib })),
+    ...volumeRoots.map(async volumeRoot => {
+      const value = cachedResources.find(({ disk }) => disk?.root === volumeRoot)?.value ?? (await measure(volumeRoot))
+      return { name: 'disk', role, disk: { root: volumeRoot, isMount: true }, value }
     }),
   ])
 }

@@ -26,7 +26,7 @@ const getRuntimeDir = ({ flags }: MesosStart): string => flags.get('runtime_dir'
 /** @param knownAgent how the leader knows the agent. It has no id there while it is not registered. */
 export function findAgentProblems(
   agentStart: AgentStart,
-  knownAgent: { readonly address: string; readonly id: string | undefined },
+  knownAgent: { readonly address: string; readonly agentId: string | undefined },
 ): Promise<readonly StartProblem[]> {
   const { flags, probes, unit } = agentStart
   const containerizers = listContainerizers(agentStart)
@@ -43,7 +43,7 @@ export function findAgentProblems(
     containerizers.includes('mesos') && findMesosContainerizerProblems(agentStart),
     containerizers.includes('docker') && findDockerProblem(agentStart),
     findCgroupProblems(agentStart),
-    workDir !== undefined && findRecoveryProblems(agentStart, `${workDir}/meta`, knownAgent.id),
+    workDir !== undefined && findRecoveryProblems(agentStart, `${workDir}/meta`, knownAgent.agentId),
   ])
 }
 
@@ -112,12 +112,12 @@ function findCniProblems(mesosStart: MesosStart): Promise<FoundProblems> | Found
 async function findDockerProblem({ flags, probes, unit }: MesosStart): Promise<FoundProblems> {
   const dockerProgram = flags.get('docker') ?? 'docker'
   const socketUrl = `unix://${flags.get('docker_socket') ?? '/var/run/docker.sock'}`
-  const { succeeds, output } = await runLikeUnit(
+  const { hasSucceeded, output } = await runLikeUnit(
     probes,
     unit,
     `${shellQuote(dockerProgram)} -H ${shellQuote(socketUrl)} ps -q 2>&1`,
   )
-  if (succeeds) return undefined
+  if (hasSucceeded) return undefined
   const message = `\`docker ps\` fails: ${output.split('\n')[0] || 'no answer within 20 s'}`
   return { message, fix: { words: 'see why', command: shell`systemctl status docker` } }
 }
@@ -140,7 +140,7 @@ async function findCgroupProblems(mesosStart: MesosStart): Promise<FoundProblems
 async function findRecoveryProblems(start: AgentStart, meta: string, id: string | undefined): Promise<FoundProblems> {
   const { flags, probes, blame, running } = start
   const runtimeDir = getRuntimeDir(start)
-  const [{ info, damaged, providerRegistry }, containers] = await Promise.all([
+  const [{ info, damagedFiles: damaged, providerRegistry }, containers] = await Promise.all([
     start.readCheckpoints(),
     probes.unpack('packContainers', runtimeDir),
   ])

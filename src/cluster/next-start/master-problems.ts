@@ -33,6 +33,6 @@ async function findLogProblem(
   const logFolder = `${workDir}/replicated_log`
   const { files } = await probes.unpack('packFolder', logFolder)
   if (files.size === 0) return isMoved && blame('work_dir', `is now ${workDir}, where there is no replicated log`)
-  const message = findLevelDbDamage(logFolder, files)
-  return message !== undefined && { message, fix: 'rebuild-log' }
+  const damageMessage = findLevelDbDamage(logFolder, files)
+  return damageMessage !== undefined && { message: damageMessage, fix: 'rebuild-log' }
 }

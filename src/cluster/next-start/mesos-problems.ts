@@ -29,7 +29,7 @@ export function findInvalidFlags(mesosStart: MesosStart): readonly StartProblem[
       .filter(flag => !flags.has(flag) && mesosStart.running?.has(flag))
       .map(flag => blame(flag, 'is no longer set')),
     ...exclusivePairs
-      .filter(pair => pair.every(flag => flags.has(flag)))
+      .filter(flagPair => flagPair.every(flag => flags.has(flag)))
       .map(([flag, otherFlag]) => blame(flag, `can't be set together with MESOS_${otherFlag.toUpperCase()}`)),
   ]
 }
@@ -56,8 +56,8 @@ async function findAddressProblem(mesosStart: MesosStart, knownAddress: string):
   if (address !== undefined && address !== knownAddress)
     return blame(flag, `gives the address ${JSON.stringify(address.slice(0, 60))}, not ${knownAddress}`)
   const boundIp = running?.get('ip')
-  const isKept = flags.get('ip') === boundIp || flags.get('ip') === knownAddress || flags.has('ip_discovery_command')
-  return boundIp !== undefined && !isKept && blame('ip', `is no longer ${boundIp}`)
+  const isIpKept = flags.get('ip') === boundIp || flags.get('ip') === knownAddress || flags.has('ip_discovery_command')
+  return boundIp !== undefined && !isIpKept && blame('ip', `is no longer ${boundIp}`)
 }
 
 /** Returns the outcome of a new connection to each target; undefined where it could not be tried. */
@@ -73,12 +73,12 @@ export async function probeConnections(
 /** ZooKeeper's C client does not start while one of the names is unknown (zookeeper.c, getaddrs). */
 async function findZookeeperProblem({ role, flags, running, probes, blame }: MesosStart): Promise<FoundProblems> {
   const flag = role === 'agent' ? 'master' : 'zk'
-  const url = parseZookeeperUrl(flags.get(flag) ?? '')
-  if (!url) return undefined
-  const currentZnodePath = parseZookeeperUrl(running?.get(flag) ?? '')?.path ?? url.path
-  if (url.path.replace(/\/$/, '') !== currentZnodePath.replace(/\/$/, ''))
-    return blame(flag, `names the znode ${url.path}, and the cluster is at ${currentZnodePath}`)
-  const targets = url.servers.map(server => {
+  const zkUrl = parseZookeeperUrl(flags.get(flag) ?? '')
+  if (!zkUrl) return undefined
+  const currentZnodePath = parseZookeeperUrl(running?.get(flag) ?? '')?.path ?? zkUrl.path
+  if (zkUrl.path.replace(/\/$/, '') !== currentZnodePath.replace(/\/$/, ''))
+    return blame(flag, `names the znode ${zkUrl.path}, and the cluster is at ${currentZnodePath}`)
+  const targets = zkUrl.servers.map(server => {
     const [host = '', port] = server.split(':')
     return { host, port: Number(port), greeting: 'srvr' }
   })
@@ -86,7 +86,7 @@ async function findZookeeperProblem({ role, flags, running, probes, blame }: Mes
   const unknownTarget = targets.find(({ host }, i) => outcomes[i] === 'unknown name or no route' && /[a-z]/i.test(host))
   if (unknownTarget) return blame(flag, `names ${unknownTarget.host}, which it can't resolve`)
   const haveAllFailed = outcomes.every(outcome => outcome !== undefined && outcome !== 'open')
-  return haveAllFailed && blame(flag, `names no ZooKeeper that it can connect to (${url.servers[0]}: ${outcomes[0]})`)
+  return haveAllFailed && blame(flag, `names no ZooKeeper that it can connect to (${zkUrl.servers[0]}: ${outcomes[0]})`)
 }
 
 const manifestSchema = z.object({
@@ -118,8 +118,8 @@ export async function readModules({
   const folder = flags.get('modules_dir')
   const listing = folder === undefined ? '' : await probes.ask('listFolder', folder)
   if (listing === undefined) return { names: [], problems: [blame('modules_dir', `names ${folder}, which is missing`)] }
-  const files = listing.split('\n').flatMap(fileName => (fileName === '' ? [] : [`${folder}/${fileName}`]))
-  const texts = await Promise.all(files.map(async file => [file, (await probes.ask('readFile', file)) ?? ''] as const))
+  const paths = listing.split('\n').flatMap(fileName => (fileName === '' ? [] : [`${folder}/${fileName}`]))
+  const texts = await Promise.all(paths.map(async file => [file, (await probes.ask('readFile', file)) ?? ''] as const))
   const manifests = [...texts, ['MESOS_MODULES', flags.get('modules') ?? '{}'] as const].map(
     ([sourceName, manifestText]) => [sourceName, manifestSchema.safeParse(parseJsonObject(manifestText)).data] as const,
   )
@@ -177,12 +177,12 @@ function findTlsProblems({ unit, probes }: MesosStart): Promise<FoundProblems> |
   if (!sslSetting || !isMesosFlagOn(sslSetting.value)) return undefined
   return collectProblems(
     ['KEY', 'CERT', 'CA'].map(async pemKind => {
-      const name = `LIBPROCESS_SSL_${pemKind}_FILE`
-      const { value: pemPath, file } = unit.variables.get(name) ?? { ...sslSetting, value: undefined }
-      const fix = file === undefined ? undefined : { edit: file }
-      if (pemPath === undefined) return pemKind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${name}`, fix }
+      const envVar = `LIBPROCESS_SSL_${pemKind}_FILE`
+      const { value: pemPath, file } = unit.variables.get(envVar) ?? { ...sslSetting, value: undefined }
+      const fix = file === undefined ? undefined : { fileToEdit: file }
+      if (pemPath === undefined) return pemKind !== 'CA' && { message: `LIBPROCESS_SSL_ENABLED needs ${envVar}`, fix }
       const isPem = (await probes.ask('fileMatches', pemPath, '-----BEGIN ')) !== undefined
-      return !isPem && { message: `${name} names ${pemPath}, which is missing or no PEM file`, fix }
+      return !isPem && { message: `${envVar} names ${pemPath}, which is missing or no PEM file`, fix }
     }),
   )
 }

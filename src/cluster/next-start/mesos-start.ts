@@ -61,12 +61,12 @@ export async function resolveMesosStart(role: MesosRole, unit: UnitStart, probes
     new Map(listFlags(environment, runningProcess.argv).map(([name, { value }]) => [getCanonicalFlagName(name), value]))
   const blame = (flagName: string, message: string): StartProblem => {
     const { label = `MESOS_${flagName.toUpperCase()}`, file = undefined } = nextFlags.get(flagName) ?? {}
-    return { message: `${label} ${message}`, fix: file === undefined ? undefined : { edit: file } }
+    return { message: `${label} ${message}`, fix: file === undefined ? undefined : { fileToEdit: file } }
   }
   const flags = new Map([...nextFlags].map(([flagName, { value }]) => [flagName, value]))
   const readFlagFile = async (flagName: string, flagValue: string): Promise<StartProblem | undefined> => {
-    const isFile = flagValue.startsWith('file://') || (flagValue.startsWith('/') && isJsonFlag(role, flagName))
-    if (!isFile || pathFlags.has(flagName)) return undefined
+    const isFileReference = flagValue.startsWith('file://') || (flagValue.startsWith('/') && isJsonFlag(role, flagName))
+    if (!isFileReference || pathFlags.has(flagName)) return undefined
     const flagFile = flagValue.replace('file://', '')
     const fileContent = await probes.ask('readFile', flagFile)
     if (fileContent === undefined) return blame(flagName, `names ${flagFile}, which is missing`)
@@ -116,6 +116,6 @@ export async function predictAddress({
   const discoveryCommand = flags.get('ip_discovery_command')
   if (discoveryCommand === undefined)
     return { flag: 'ip', address: flags.get('ip') ?? unit.variables.get('LIBPROCESS_IP')?.value }
-  const { succeeds, output } = await runLikeUnit(probes, unit, discoveryCommand)
-  return { flag: 'ip_discovery_command', address: succeeds ? output : '' }
+  const { hasSucceeded, output } = await runLikeUnit(probes, unit, discoveryCommand)
+  return { flag: 'ip_discovery_command', address: hasSucceeded ? output : '' }
 }

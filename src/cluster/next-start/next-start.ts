@@ -33,7 +33,7 @@ export async function readNextStart(host: Pick<Host, 'run'>, reinstalls: boolean
     purpose: 'reading its units',
     runAs: 'root',
     timeoutMs: 60_000,
-    maxBytes: 64 * 1024 * 1024,
+    maxOutputBytes: 64 * 1024 * 1024,
   })
   if (result.exit !== 0) throw new OperationError(formatScriptFailureReason(result))
   const nodeUnits = parseUnitStarts(result.stdout, (name, setting) => !(reinstalls && isLostOnReinstall(name, setting)))
@@ -64,7 +64,7 @@ const isLostOnReinstall = (variableName: string, { file = '', value }: Setting):
     (variableName === 'MESOS_RESOURCES' && file.endsWith('-extras')))
 
 export interface UnitProblem extends StartProblem {
-  readonly unit: string
+  readonly unitName: string
 }
 
 /** Returns the problems of all units, and those that `findMesosProblems` finds once the flags of Mesos are valid. */
@@ -80,20 +80,20 @@ export async function findStartProblems(
   // The flags of a unit that is masked or lacks a file are wrong only for that reason.
   const isUnitBroken = mesos.unit.get('LoadState') !== 'loaded' || mesos.unit.missingFiles.length > 0
   const allProblems = [
-    ...units.flatMap(({ name }, index) => (unitProblems[index] ?? []).map(problem => ({ ...problem, unit: name }))),
-    ...(isUnitBroken ? [] : mesosProblems).map(problem => ({ ...problem, unit: mesos.unit.name })),
+    ...units.flatMap(({ name }, index) => (unitProblems[index] ?? []).map(problem => ({ ...problem, unitName: name }))),
+    ...(isUnitBroken ? [] : mesosProblems).map(problem => ({ ...problem, unitName: mesos.unit.name })),
   ]
-  return [...new Map(allProblems.map(problem => [`${problem.unit} ${problem.message}`, problem])).values()]
+  return [...new Map(allProblems.map(problem => [`${problem.unitName} ${problem.message}`, problem])).values()]
 }
 
-export function suggestStartFix(node: NodeName, { unit, fix }: UnitProblem): Suggestion {
+export function suggestStartFix(node: NodeName, { unitName, fix }: UnitProblem): Suggestion {
   if (fix === 'free-space') return suggest`see what fills the disk:  dcosctl disk ${node}`
   if (fix === 'rebuild-log')
     return suggest`end this run, and rebuild it from the other masters:  ${formatRepairLogsCommand(node)}`
-  if (fix && 'edit' in fix) return suggest`on ${node}, correct it:  sudo vi ${fix.edit}`
+  if (fix && 'fileToEdit' in fix) return suggest`on ${node}, correct it:  sudo vi ${fix.fileToEdit}`
   const { words, command } = fix ?? {
     words: 'see how it is started',
-    command: shell`systemctl cat ${unit}`,
+    command: shell`systemctl cat ${unitName}`,
   }
   return suggest`${words}:  ${buildSudoExecCommand([node], command)}`
 }

@@ -46,8 +46,8 @@ interface ProbeAnswer {
 
 export class HostProbes {
   readonly #host: Pick<Host, 'run'>
-  readonly #answers = new Map<string, Promise<ProbeAnswer>>()
-  #queue: { readonly call: string; readonly answer: PromiseWithResolvers<ProbeAnswer> }[] = []
+  readonly #answerByCall = new Map<string, Promise<ProbeAnswer>>()
+  #queue: { readonly command: string; readonly deferred: PromiseWithResolvers<ProbeAnswer> }[] = []
 
   constructor(host: Pick<Host, 'run'>) {
     this.#host = host
@@ -60,14 +60,14 @@ export class HostProbes {
   }
 
   askForExit(probeName: ProbeName, ...args: readonly string[]): Promise<ProbeAnswer> {
-    const call = [probeName, ...args.map(shellQuote)].join(' ')
-    const cachedAnswer = this.#answers.get(call)
+    const command = [probeName, ...args.map(shellQuote)].join(' ')
+    const cachedAnswer = this.#answerByCall.get(command)
     if (cachedAnswer) return cachedAnswer
-    const answer = Promise.withResolvers<ProbeAnswer>()
-    this.#answers.set(call, answer.promise)
+    const deferred = Promise.withResolvers<ProbeAnswer>()
+    this.#answerByCall.set(command, deferred.promise)
     // A tick that a promise schedules comes after all promises that are ready, and so after their questions.
-    if (this.#queue.push({ call, answer }) === 1) void Promise.resolve().then(() => process.nextTick(this.#send))
-    return answer.promise
+    if (this.#queue.push({ command, deferred }) === 1) void Promise.resolve().then(() => process.nextTick(this.#send))
+    return deferred.promise
   }
 
   /** Returns the entries that a probe packs. A folder that does not exist has none. */
@@ -93,18 +93,18 @@ export class HostProbes {
       const ran = await this.#host.run(hostProbesScript, {
         purpose: 'looking at what its services need to start',
         runAs: 'root',
-        args: batch.map(({ call }) => call),
+        args: batch.map(({ command }) => command),
         timeoutMs: 120_000,
-        maxBytes: maxAnswerBytes,
+        maxOutputBytes: maxAnswerBytes,
       })
       const answers = ran.stdout.trimEnd().split('\n')
       if (ran.exit !== 0 || answers.length !== batch.length) throw new OperationError(formatScriptFailureReason(ran))
       for (const [index, base64Line] of answers.entries()) {
         const bytes = Buffer.from(base64Line, 'base64')
-        batch[index]?.answer.resolve({ exit: Number(bytes.subarray(-4).toString()), output: bytes.subarray(0, -4) })
+        batch[index]?.deferred.resolve({ exit: Number(bytes.subarray(-4).toString()), output: bytes.subarray(0, -4) })
       }
     } catch (error) {
-      for (const { answer } of batch) answer.reject(error)
+      for (const { deferred } of batch) deferred.reject(error)
     }
   }
 }

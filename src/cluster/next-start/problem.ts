@@ -13,7 +13,7 @@ export interface StartProblem {
   readonly message: string
   /** What helps. Without it, the operator is shown the unit. */
   readonly fix?:
-    | { readonly edit: string }
+    | { readonly fileToEdit: string }
     | { readonly words: string; readonly command: ShellCommand }
     | 'free-space'
     | 'rebuild-log'
@@ -37,11 +37,11 @@ export async function runLikeUnit(
   probes: HostProbes,
   unit: UnitStart,
   command: string,
-): Promise<{ readonly succeeds: boolean; readonly output: string }> {
+): Promise<{ readonly hasSucceeded: boolean; readonly output: string }> {
   const exports = [...unit.variables].map(([variableName, { value }]) => `export ${variableName}=${shellQuote(value)}`)
   const script = [`export PATH=${defaultSearchPath}`, ...exports, `exec /bin/sh -c ${shellQuote(command)} </dev/null`]
   const { exit, output } = await probes.askForExit('runAs', unit.user, script.join('\n'))
-  return { succeeds: exit === 0, output: output.toString().trim() }
+  return { hasSucceeded: exit === 0, output: output.toString().trim() }
 }
 
 export async function requireProgram(

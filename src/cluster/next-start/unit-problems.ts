@@ -25,7 +25,7 @@ export async function findUnitProblems(
   if (get('LoadState') !== 'loaded') return [{ message: `its unit is ${get('LoadState')}` }]
   const directory = get('WorkingDirectory')
   const conditions = [...unit.conditions, ...(directory.startsWith('/') ? [{ path: directory, mustExist: true }] : [])]
-  const openFileCount = mainProcess?.openFiles ?? 0
+  const openFileCount = mainProcess?.openFileCount ?? 0
   const [accountProblems, otherProblems] = await Promise.all([
     collectProblems([requireAccount(probes, 'passwd', user), requireAccount(probes, 'group', get('Group'))]),
     collectProblems([
@@ -83,10 +83,10 @@ async function findCommandProblem(probes: HostProbes, unit: UnitStart, command: 
   const line = [program, ...args].map(shellQuoteIfNeeded).join(' ')
   const isSafeToTry = readOnlyPrograms.test(program) && !line.includes('$')
   // Root gets no variable from a file that the service's user may own, but for the one that check-time reads.
-  const variables = new Map([...unit.variables].filter(([name]) => name === 'ENABLE_CHECK_TIME'))
+  const variables = new Map([...unit.variables].filter(([variableName]) => variableName === 'ENABLE_CHECK_TIME'))
   const trialRun = isSafeToTry ? runLikeUnit(probes, { ...unit, user: 'root', variables }, line) : undefined
   const [programProblem, trialResult] = await Promise.all([programCheck, trialRun])
-  if (programProblem || trialResult?.succeeds !== false) return programProblem
+  if (programProblem || trialResult?.hasSucceeded !== false) return programProblem
   return { message: `it waits for \`${line}\`, which fails`, fix: { words: 'see why', command: splitCommand(line) } }
 }
 
@@ -117,12 +117,12 @@ async function findProcessProblems(
   if (programProblem) return programProblem
   // Java first repeats the options from its variables, which may hold passwords.
   const javaErrorLine = javaVersionResult?.output.split('\n').find(line => !line.includes('Picked up '))
-  if (javaVersionResult?.succeeds === false) return { message: `\`${program} -version\` fails: ${javaErrorLine}` }
+  if (javaVersionResult?.hasSucceeded === false) return { message: `\`${program} -version\` fails: ${javaErrorLine}` }
   const libraryErrors = (lddResult?.output ?? '').split('\n').flatMap(lddLine => {
-    const [, name] = /^\s*(\S+) => not found$/.exec(lddLine) ?? []
+    const [, libraryName] = /^\s*(\S+) => not found$/.exec(lddLine) ?? []
     const [, error] =
       /(?:error while loading shared libraries|^\S+): (\S+: .*(?:too short|ELF|not found).*)/.exec(lddLine) ?? []
-    return name ? `the library ${name} is missing` : error ? `a library can't be loaded: ${error}` : []
+    return libraryName ? `the library ${libraryName} is missing` : error ? `a library can't be loaded: ${error}` : []
   })
   return [...missingJars, ...libraryErrors.map(message => ({ message }))]
 }

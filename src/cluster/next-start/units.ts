@@ -20,7 +20,7 @@ export interface RunningProcess {
   readonly name: string
   readonly argv: readonly string[]
   readonly environment: ReadonlyMap<string, string>
-  readonly openFiles: number
+  readonly openFileCount: number
 }
 
 export interface UnitStart extends ShownUnit {
@@ -61,11 +61,11 @@ export function parseUnitStarts(
   const cgroupMatches = [...getSection('members').matchAll(/^\/proc\/(\d+)\/.*?\/(dcos-[^/\n]*)\.service/gm)]
   const conditionMatches = [...getSection('conditions').matchAll(/^([^:\n]+):\w+Path(?:Exists|Is\w+)=(!?)(\/.*)$/gm)]
   const toProcess = (pid: number): RunningProcess | undefined => {
-    const [openFileCount, name, ...argv] = getSection(`process ${pid}`).split('\0')
-    if (!name || !argv[0]) return undefined
+    const [openFileCount, programName, ...argv] = getSection(`process ${pid}`).split('\0')
+    if (!programName || !argv[0]) return undefined
     const variableMatches = [...getSection(`environment ${pid}`).matchAll(/([^=\0]+)=([^\0]*)\0/g)]
     const environment = new Map(variableMatches.map(([, variable = '', value = '']) => [variable, value]))
-    return { name, argv, environment, openFiles: Number(openFileCount) }
+    return { name: programName, argv, environment, openFileCount: Number(openFileCount) }
   }
   const isPermanent = ({ get }: ShownUnit): boolean => get('Restart') === 'always' || get('LoadState') !== 'loaded'
   const units = shownUnits

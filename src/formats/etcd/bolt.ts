@@ -34,10 +34,10 @@ const pageSizes = [4096, 8192, 16_384, 32_768, 65_536]
 const maxDepth = 40
 
 interface Meta {
-  readonly pageBytes: number
-  readonly root: number
-  readonly pages: number
-  readonly transaction: bigint
+  readonly pageSize: number
+  readonly rootPageId: number
+  readonly pageCount: number
+  readonly transactionId: bigint
 }
 
 /**
@@ -46,10 +46,10 @@ interface Meta {
  */
 export function* readBoltBuckets(fileBytes: Buffer): Generator<BoltBucket> {
   const meta = readNewestMeta(fileBytes)
-  if (meta.pages * meta.pageBytes > fileBytes.length)
-    throw new EtcdSnapshotDamageError(`it has ${fileBytes.length} bytes, but uses ${meta.pages * meta.pageBytes}`)
+  if (meta.pageCount * meta.pageSize > fileBytes.length)
+    throw new EtcdSnapshotDamageError(`it has ${fileBytes.length} bytes, but uses ${meta.pageCount * meta.pageSize}`)
   const pageTree = new PageTree(fileBytes, meta)
-  for (const { key, value } of pageTree.walk(meta.root, 0)) {
+  for (const { key, value } of pageTree.walk(meta.rootPageId, 0)) {
     if (value.length < bucketHeaderBytes) throw new EtcdSnapshotDamageError('a bucket has no header')
     const rootPageId = Number(value.readBigUInt64LE(0))
     // A small bucket has no page of its own: its only leaf follows the header.
@@ -59,10 +59,10 @@ export function* readBoltBuckets(fileBytes: Buffer): Generator<BoltBucket> {
 }
 
 /** Transactions write the two meta pages in turn. If a crash has torn one, the other counts. */
-function readNewestMeta(file: Buffer): Meta {
-  const first = readMeta(file)
-  const second = (first ? [first.pageBytes] : pageSizes).map(offset => readMeta(file.subarray(offset))).find(Boolean)
-  const newestMeta = first && second ? (second.transaction > first.transaction ? second : first) : (first ?? second)
+function readNewestMeta(fileBytes: Buffer): Meta {
+  const meta0 = readMeta(fileBytes)
+  const meta1 = (meta0 ? [meta0.pageSize] : pageSizes).map(offset => readMeta(fileBytes.subarray(offset))).find(Boolean)
+  const newestMeta = meta0 && meta1 ? (meta1.transactionId > meta0.transactionId ? meta1 : meta0) : (meta0 ?? meta1)
   if (!newestMeta) throw new EtcdSnapshotDamageError('it has no valid meta page')
   return newestMeta
 }
@@ -71,13 +71,13 @@ function readMeta(page: Buffer): Meta | undefined {
   if (page.length < metaAt.end) return undefined
   if (page.readUInt32LE(metaAt.magic) !== magic || page.readUInt32LE(metaAt.version) !== formatVersion) return undefined
   if (page.readBigUInt64LE(metaAt.checksum) !== fnv1a64(page.subarray(metaAt.magic, metaAt.checksum))) return undefined
-  const pageBytes = page.readUInt32LE(metaAt.pageBytes)
-  if (!pageSizes.includes(pageBytes)) return undefined
+  const pageSize = page.readUInt32LE(metaAt.pageBytes)
+  if (!pageSizes.includes(pageSize)) return undefined
   return {
-    pageBytes,
-    root: Number(page.readBigUInt64LE(metaAt.root)),
-    pages: Number(page.readBigUInt64LE(metaAt.pages)),
-    transaction: page.readBigUInt64LE(metaAt.transaction),
+    pageSize,
+    rootPageId: Number(page.readBigUInt64LE(metaAt.root)),
+    pageCount: Number(page.readBigUInt64LE(metaAt.pages)),
+    transactionId: page.readBigUInt64LE(metaAt.transaction),
   }
 }
 
@@ -85,33 +85,33 @@ const fnv1a64 = (bytes: Buffer): bigint =>
   bytes.reduce((hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n), 0xcbf29ce484222325n)
 
 class PageTree {
-  readonly #file: Buffer
+  readonly #fileBytes: Buffer
   readonly #meta: Meta
   /** Marks the pages that were read, so that no cycle or shared page multiplies the work. */
   readonly #visitedPages: Uint8Array
 
   constructor(fileBytes: Buffer, meta: Meta) {
-    this.#file = fileBytes
+    this.#fileBytes = fileBytes
     this.#meta = meta
-    this.#visitedPages = new Uint8Array(meta.pages)
+    this.#visitedPages = new Uint8Array(meta.pageCount)
   }
 
-  *walk(id: number, depth: number): Generator<BoltEntry> {
+  *walk(pageId: number, depth: number): Generator<BoltEntry> {
     if (depth > maxDepth) throw new EtcdSnapshotDamageError(`its tree is deeper than ${maxDepth} pages`)
-    const page = this.#takePage(id)
+    const page = this.#takePage(pageId)
     if (page.readUInt16LE(8) !== branchFlag) return yield* readLeaf(page)
     for (const offset of listElementOffsets(page)) yield* this.walk(Number(page.readBigUInt64LE(offset + 8)), depth + 1)
   }
 
   #takePage(id: number): Buffer {
-    const { pageBytes, pages } = this.#meta
-    if (id < 2 || id >= pages) throw new EtcdSnapshotDamageError(`it refers to page ${id}, and has ${pages}`)
-    const end = id + 1 + this.#file.readUInt32LE(id * pageBytes + 12)
-    if (end > pages || Number(this.#file.readBigUInt64LE(id * pageBytes)) !== id)
+    const { pageSize, pageCount } = this.#meta
+    if (id < 2 || id >= pageCount) throw new EtcdSnapshotDamageError(`it refers to page ${id}, and has ${pageCount}`)
+    const end = id + 1 + this.#fileBytes.readUInt32LE(id * pageSize + 12)
+    if (end > pageCount || Number(this.#fileBytes.readBigUInt64LE(id * pageSize)) !== id)
       throw new EtcdSnapshotDamageError(`page ${id} has a wrong header`)
     if (this.#visitedPages.subarray(id, end).includes(1)) throw new EtcdSnapshotDamageError(`page ${id} is used twice`)
     this.#visitedPages.fill(1, id, end)
-    return this.#file.subarray(id * pageBytes, end * pageBytes)
+    return this.#fileBytes.subarray(id * pageSize, end * pageSize)
   }
 }
 

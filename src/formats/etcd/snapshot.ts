@@ -34,25 +34,25 @@ export function summarizeEtcdSnapshot(bytes: Uint8Array): EtcdSnapshotSummary {
   const databaseBytes = hasDigest ? snapshotBuffer.subarray(0, -digestBytes) : snapshotBuffer
   if (hasDigest && !sha256(databaseBytes).equals(snapshotBuffer.subarray(-digestBytes)))
     throw new EtcdSnapshotDamageError('it does not have the digest that it carries')
-  const keys = new Map<string, Uint8Array>()
-  let [revision, entries, hasKeyBucket] = [1, 0, false]
+  const valueByKey = new Map<string, Uint8Array>()
+  let [revision, entryCount, hasKeyBucket] = [1, 0, false]
   for (const bucket of readBoltBuckets(databaseBytes)) {
     hasKeyBucket ||= bucket.name === 'key'
     for (const { key, value } of bucket.entries) {
-      entries++
+      entryCount++
       // A compaction can remove the newest revision, if that was a deletion.
       if (bucket.name === 'meta' && key.toString('latin1', 0, 32) === 'finishedCompactRev')
         revision = Math.max(revision, readRevision(value))
       if (bucket.name !== 'key') continue
       revision = Math.max(revision, readRevision(key))
       const keyValue = readKeyValue(value)
-      if (key.length > revisionBytes) keys.delete(keyValue.name)
-      else keys.set(keyValue.name, keyValue.value)
-      if (keys.size > maxKeys) throw new RangeError(`the snapshot of etcd has more than ${maxKeys} keys`)
+      if (key.length > revisionBytes) valueByKey.delete(keyValue.key)
+      else valueByKey.set(keyValue.key, keyValue.value)
+      if (valueByKey.size > maxKeys) throw new RangeError(`the snapshot of etcd has more than ${maxKeys} keys`)
     }
   }
   if (!hasKeyBucket) throw new EtcdSnapshotDamageError('it has no bucket for keys')
-  return { revision, keys, entries, hasDigest }
+  return { revision, keys: valueByKey, entries: entryCount, hasDigest }
 }
 
 /** Hashes in pieces, because a single update takes less than 2 GiB. */
@@ -69,12 +69,12 @@ function readRevision(bytes: Buffer): number {
 }
 
 /** Decodes the message `KeyValue` of mvcc/mvccpb/kv.proto. */
-function readKeyValue(bytes: Buffer): { readonly name: string; readonly value: Uint8Array } {
+function readKeyValue(bytes: Buffer): { readonly key: string; readonly value: Uint8Array } {
   if (bytes.length > maxEntryBytes) throw new EtcdSnapshotDamageError(`an entry has ${bytes.length} bytes`)
   try {
     const message = new ProtobufMessage(bytes, 'KeyValue', { file: 'etcd', offset: 0 })
-    const name = Buffer.from(message.required(message.bytes(1), 'key')).toString('latin1')
-    return { name, value: message.bytes(5) ?? bytes.subarray(0, 0) }
+    const key = Buffer.from(message.required(message.bytes(1), 'key')).toString('latin1')
+    return { key, value: message.bytes(5) ?? bytes.subarray(0, 0) }
   } catch (error) {
     throw error instanceof ReplicatedLogDamageError ? new EtcdSnapshotDamageError(error.problem) : error
   }

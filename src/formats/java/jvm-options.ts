@@ -7,7 +7,7 @@ export const jvmOptionVariables = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JA
 
 export interface JvmStart {
   /** The program and its arguments. */
-  readonly command: readonly string[]
+  readonly argv: readonly string[]
   readonly environment: Readonly<Partial<Record<(typeof jvmOptionVariables)[number], string>>>
   /** Java 8 ignores JDK_JAVA_OPTIONS. */
   readonly isJava8: boolean
@@ -18,24 +18,24 @@ const flagsWithValue = /^(-cp|-classpath|-p|--(class-path|module-path|add-(modul
 
 /** Returns the `-D` options. The last value of a name wins. */
 export async function readJvmSystemProperties(
-  { command, environment, isJava8 }: JvmStart,
+  { argv, environment, isJava8 }: JvmStart,
   readFile: (path: string) => Promise<string>,
 ): Promise<ReadonlyMap<string, string>> {
   const { JAVA_TOOL_OPTIONS = '', JDK_JAVA_OPTIONS = '', _JAVA_OPTIONS = '' } = environment
   const launcherArgs: string[] = []
-  for (const argument of [...(isJava8 ? [] : splitOptions(JDK_JAVA_OPTIONS)), ...command.slice(1)]) {
+  for (const argument of [...(isJava8 ? [] : splitOptions(JDK_JAVA_OPTIONS)), ...argv.slice(1)]) {
     const isArgumentFile = /^@[^@]/.test(argument) && findMainClass(launcherArgs) === -1
     launcherArgs.push(...(isArgumentFile ? splitArgumentFile(await readFile(argument.slice(1))) : [argument]))
   }
   const mainClassIndex = findMainClass(launcherArgs)
   const jvmOptions: string[] = []
-  for (const word of [
+  for (const arg of [
     ...splitOptions(JAVA_TOOL_OPTIONS),
     ...(mainClassIndex === -1 ? launcherArgs : launcherArgs.slice(0, mainClassIndex)),
     ...splitOptions(_JAVA_OPTIONS),
   ])
     jvmOptions.push(
-      ...(word.startsWith(optionsFileFlag) ? splitOptions(await readFile(word.slice(optionsFileFlag.length))) : [word]),
+      ...(arg.startsWith(optionsFileFlag) ? splitOptions(await readFile(arg.slice(optionsFileFlag.length))) : [arg]),
     )
   return new Map(
     jvmOptions.flatMap(option => {
@@ -61,7 +61,7 @@ const splitArgumentFile = (text: string): readonly string[] =>
     .filter(word => !word.startsWith('#'))
     .map(word =>
       word.replaceAll(/(["'])((?:\\.|(?!\1)[^\\])*)\1?/gs, (_, _quote, quotedText: string) =>
-        quotedText.replaceAll(/\\(?:[\n\r][ \t\n\r\f]*|(.))/gs, (_all, code = '') => javaEscapes[code] ?? code),
+        quotedText.replaceAll(/\\(?:[\n\r][ \t\n\r\f]*|(.))/gs, (_all, char = '') => javaEscapes[char] ?? char),
       ),
     )
 

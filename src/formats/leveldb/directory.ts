@@ -66,7 +66,7 @@ function currentManifest(files: LevelDbFiles): LevelDbManifest {
 
 function* tableEntries(files: LevelDbFiles, manifest: LevelDbManifest): Generator<LevelDbEntry> {
   for (const table of manifest.tables) {
-    const stem = String(table.number).padStart(6, '0')
+    const stem = String(table.fileNumber).padStart(6, '0')
     const tableFileName = [`${stem}.ldb`, `${stem}.sst`].find(possibleName => files.has(possibleName))
     const tableBytes = tableFileName === undefined ? undefined : files.get(tableFileName)
     if (tableFileName === undefined || !tableBytes) {
@@ -91,7 +91,7 @@ function readLogs(
   const { lastSequence } = manifest
   const entries: LevelDbEntry[] = []
   const tornTails: (FilePosition | undefined)[] = []
-  let lastBatchEnd: { readonly nextSequence: bigint; readonly location: FilePosition } | undefined
+  let lastBatchEnd: { readonly nextSequence: bigint; readonly filePosition: FilePosition } | undefined
 
   for (const [index, logFileName] of liveLogs(files, manifest).entries()) {
     const { records, tornTail } = readLevelDbLog(logFileName, files.get(logFileName) ?? new Uint8Array(0))
@@ -113,24 +113,24 @@ function readLogs(
         const problem = `writes are missing: sequence number ${batch.sequence} follows, ${expectedSequence} should`
         throw new ReplicatedLogDamageError(record.location, problem)
       }
-      lastBatchEnd = { nextSequence: batch.sequence + BigInt(batch.entries.length), location: record.location }
+      lastBatchEnd = { nextSequence: batch.sequence + BigInt(batch.entries.length), filePosition: record.location }
       for (const entry of batch.entries) entries.push(entry)
     }
   }
   if (lastBatchEnd && lastBatchEnd.nextSequence <= lastSequence) {
     const problem = `the last write has sequence number ${lastBatchEnd.nextSequence - 1n}, but ${manifest.file} knew ${lastSequence} already`
-    throw new ReplicatedLogDamageError(lastBatchEnd.location, problem)
+    throw new ReplicatedLogDamageError(lastBatchEnd.filePosition, problem)
   }
   return { entries, tornTails }
 }
 
-function liveLogs(files: LevelDbFiles, { file, logNumber, previousLog }: LevelDbManifest): string[] {
+function liveLogs(files: LevelDbFiles, { file, logNumber, prevLogNumber }: LevelDbManifest): string[] {
   const logFiles = [...files.keys()]
     .flatMap(name => (/^\d+\.log$/.test(name) ? [{ name, number: Number.parseInt(name, 10) }] : []))
     .sort((a, b) => a.number - b.number)
   // LevelDB creates a log before the manifest names it, and does not notice if one is gone. Log number 0 means a new
   // database.
-  for (const wantedNumber of [previousLog, logNumber]) {
+  for (const wantedNumber of [prevLogNumber, logNumber]) {
     if (wantedNumber !== 0 && !logFiles.some(log => log.number === wantedNumber)) {
       throw new ReplicatedLogDamageError(
         { file: `${String(wantedNumber).padStart(6, '0')}.log` },
@@ -138,7 +138,7 @@ function liveLogs(files: LevelDbFiles, { file, logNumber, previousLog }: LevelDb
       )
     }
   }
-  return logFiles.filter(log => log.number >= logNumber || log.number === previousLog).map(log => log.name)
+  return logFiles.filter(log => log.number >= logNumber || log.number === prevLogNumber).map(log => log.name)
 }
 
 function same(a: LevelDbEntry, b: LevelDbEntry): boolean {

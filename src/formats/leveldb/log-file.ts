@@ -45,19 +45,19 @@ export function readLevelDbLog(file: string, bytes: Uint8Array): LevelDbLog {
     const fragment = readFragment(file, bytes, pos, blockBytesLeft)
     if (fragment === 'torn') return toTornLog(recordFragments ? recordStart : pos)
 
-    const { kind, data } = fragment
-    if (kind === full || kind === first) {
+    const { fragmentType, data } = fragment
+    if (fragmentType === full || fragmentType === first) {
       // Early versions of LevelDB wrote an empty FIRST before a FULL or FIRST (db/log_reader.cc).
       if (recordFragments?.some(fragmentData => fragmentData.length > 0)) {
         throw new ReplicatedLogDamageError({ file, offset: recordStart }, 'a record has a beginning and no end')
       }
       recordStart = pos
-      recordFragments = kind === first ? [data] : undefined
-      if (kind === full) records.push({ data, location: { file, offset: pos } })
+      recordFragments = fragmentType === first ? [data] : undefined
+      if (fragmentType === full) records.push({ data, location: { file, offset: pos } })
     } else {
       if (!recordFragments) throw new ReplicatedLogDamageError({ file, offset: pos }, 'a record has no beginning')
       recordFragments.push(data)
-      if (kind === last) {
+      if (fragmentType === last) {
         records.push({ data: Buffer.concat(recordFragments), location: { file, offset: recordStart } })
         recordFragments = undefined
       }
@@ -72,8 +72,8 @@ function readFragment(file: string, fileBytes: Uint8Array, pos: number, blockByt
   if (fileBytesLeft < logHeaderBytes) return 'torn'
 
   const length = (fileBytes[pos + 4] ?? 0) + (fileBytes[pos + 5] ?? 0) * 256
-  const kind = fileBytes[pos + 6] ?? 0
-  if (kind === 0 && length === 0) {
+  const fragmentType = fileBytes[pos + 6] ?? 0
+  if (fragmentType === 0 && length === 0) {
     // Zeros up to the end of the file are blocks that were allocated and never written; LevelDB skips them.
     if (fileBytes.subarray(pos).every(byte => byte === 0)) return 'torn'
     throw new ReplicatedLogDamageError(
@@ -96,9 +96,9 @@ function readFragment(file: string, fileBytes: Uint8Array, pos: number, blockByt
   if (readUint32LE(fileBytes, pos) !== maskedCrc32c(fileBytes.subarray(pos + 6, fragmentEnd))) {
     throw new ReplicatedLogDamageError({ file, offset: pos }, 'the checksum of a record does not match')
   }
-  if (kind < full || kind > last)
-    throw new ReplicatedLogDamageError({ file, offset: pos }, `a record is of the unknown type ${kind}`)
-  return { kind, data: fileBytes.subarray(pos + logHeaderBytes, fragmentEnd) }
+  if (fragmentType < full || fragmentType > last)
+    throw new ReplicatedLogDamageError({ file, offset: pos }, `a record is of the unknown type ${fragmentType}`)
+  return { fragmentType, data: fileBytes.subarray(pos + logHeaderBytes, fragmentEnd) }
 }
 
 /**

@@ -7,7 +7,7 @@ import { type LevelDbRecord, readLevelDbLog } from './log-file.ts'
 export const levelDbComparatorName = 'leveldb.BytewiseComparator'
 
 export interface ManifestTableEntry {
-  readonly number: number
+  readonly fileNumber: number
   readonly size: number
   readonly smallest: Uint8Array
   readonly largest: Uint8Array
@@ -19,7 +19,7 @@ export interface LevelDbManifest {
   /** Write-ahead logs from this number on are live. */
   readonly logNumber: number
   /** The number of one older log that is still live, or 0 if there is none. */
-  readonly previousLog: number
+  readonly prevLogNumber: number
   readonly lastSequence: bigint
   readonly tornTail: FilePosition | undefined
 }
@@ -28,12 +28,12 @@ export interface LevelDbManifest {
  * Reads a LevelDB manifest, and returns the live tables and logs that it lists.
  * @throws ReplicatedLogDamageError
  */
-export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbManifest {
-  const { records, tornTail } = readLevelDbLog(file, bytes)
+export function readLevelDbManifest(fileName: string, bytes: Uint8Array): LevelDbManifest {
+  const { records, tornTail } = readLevelDbLog(fileName, bytes)
   const tablesByNumber = new Map<number, ManifestTableEntry>()
   let logNumber: number | undefined
   let lastSequence: bigint | undefined
-  let previousLog = 0
+  let prevLogNumber = 0
 
   for (const record of records) {
     const versionEdit = readEdit(record)
@@ -41,19 +41,19 @@ export function readLevelDbManifest(file: string, bytes: Uint8Array): LevelDbMan
       if (!tablesByNumber.delete(deletedTable))
         throw new ReplicatedLogDamageError(record.location, `deletes table ${deletedTable}, which was not live`)
     }
-    for (const table of versionEdit.addedTables) tablesByNumber.set(table.number, table)
+    for (const table of versionEdit.addedTables) tablesByNumber.set(table.fileNumber, table)
     logNumber = versionEdit.logNumber ?? logNumber
-    previousLog = versionEdit.previousLog ?? previousLog
+    prevLogNumber = versionEdit.previousLog ?? prevLogNumber
     lastSequence = versionEdit.lastSequence ?? lastSequence
   }
 
   if (logNumber === undefined || lastSequence === undefined) {
     throw new ReplicatedLogDamageError(
-      { file, offset: 0 },
+      { file: fileName, offset: 0 },
       'names no write-ahead log or no sequence number: its beginning is missing',
     )
   }
-  return { file, tables: [...tablesByNumber.values()], logNumber, previousLog, lastSequence, tornTail }
+  return { file: fileName, tables: [...tablesByNumber.values()], logNumber, prevLogNumber, lastSequence, tornTail }
 }
 
 interface Edit {
@@ -96,7 +96,7 @@ function readEdit({ data, location }: LevelDbRecord): Edit {
       case 7:
         cursor.count() // Skip the table's level.
         edit.addedTables.push({
-          number: cursor.count(),
+          fileNumber: cursor.count(),
           size: cursor.count(),
           smallest: cursor.prefixed(),
           largest: cursor.prefixed(),

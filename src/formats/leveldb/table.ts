@@ -67,8 +67,8 @@ function handle(cursor: ByteCursor): Handle {
   return { offset: cursor.count(), size: cursor.count() }
 }
 
-function readBlock(file: string, bytes: Uint8Array, { offset, size }: Handle): Block {
-  const place = { file, offset }
+function readBlock(fileName: string, bytes: Uint8Array, { offset, size }: Handle): Block {
+  const place = { file: fileName, offset }
   const trailerEnd = offset + size + trailerSize
   if (trailerEnd > bytes.length - footerSize)
     throw new ReplicatedLogDamageError(place, `a block of ${size} bytes runs into the end of the table`)
@@ -115,11 +115,11 @@ function* blockEntries({ data, place }: Block): Generator<Item> {
 }
 
 function toEntry({ key, value, location }: Item): LevelDbEntry {
-  const plainKey = userKey(key, location)
+  const userKeyText = userKey(key, location)
   const keyTrailer = readUint64LE(key, key.length - 8)
   const writeType = keyTrailer & 0xffn
   if (writeType > 1n) throw new ReplicatedLogDamageError(location, `a write is of the unknown kind ${writeType}`)
-  return { key: plainKey, sequence: keyTrailer >> 8n, value: writeType === 1n ? value : undefined, place: location }
+  return { key: userKeyText, sequence: keyTrailer >> 8n, value: writeType === 1n ? value : undefined, place: location }
 }
 
 function userKey(internal: Uint8Array, place: FilePosition): string {

@@ -60,24 +60,24 @@ function logFile(records: readonly Buffer[]): Buffer {
     fileOffset += piece.length
   }
   for (const record of records) {
-    for (let from = 0, isLast = false; !isLast; ) {
+    for (let start = 0, isLast = false; !isLast; ) {
       const blockBytesLeft = logBlockBytes - (fileOffset % logBlockBytes)
       if (blockBytesLeft < logHeaderBytes) {
         appendPiece(Buffer.alloc(blockBytesLeft))
         continue
       }
-      const to = Math.min(record.length, from + blockBytesLeft - logHeaderBytes)
-      const isFirst = from === 0
-      isLast = to === record.length
-      appendPiece(fragment(isFirst ? (isLast ? full : first) : isLast ? last : middle, record.subarray(from, to)))
-      from = to
+      const end = Math.min(record.length, start + blockBytesLeft - logHeaderBytes)
+      const isFirst = start === 0
+      isLast = end === record.length
+      appendPiece(fragment(isFirst ? (isLast ? full : first) : isLast ? last : middle, record.subarray(start, end)))
+      start = end
     }
   }
   return Buffer.concat(pieces)
 }
 
-function fragment(type: number, data: Buffer): Buffer {
-  const typeAndData = Buffer.concat([Buffer.from([type]), data])
+function fragment(fragmentType: number, data: Buffer): Buffer {
+  const typeAndData = Buffer.concat([Buffer.from([fragmentType]), data])
   const header = Buffer.alloc(6)
   header.writeUInt32LE(maskedCrc32c(typeAndData))
   header.writeUInt16LE(data.length, 4)

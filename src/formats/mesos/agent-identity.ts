@@ -63,9 +63,9 @@ export function findRefusedIdentityChanges(
     const oldEntries = [...oldIdentity[flag]]
     const newEntries = [...newIdentity[flag]]
     const changeTexts = oldEntries.flatMap(([name, oldValue]) => {
-      const candidates = newEntries.filter(([otherName]) => otherName === name).slice(0, isAdditive ? 1 : undefined)
-      if (candidates.some(([, newValue]) => isChangeAllowed(oldValue, newValue))) return []
-      const replacementValue = candidates[0]?.[1]
+      const sameName = newEntries.filter(([otherName]) => otherName === name).slice(0, isAdditive ? 1 : undefined)
+      if (sameName.some(([, newValue]) => isChangeAllowed(oldValue, newValue))) return []
+      const replacementValue = sameName[0]?.[1]
       return [describeChange(name, formatMesosValue(oldValue), replacementValue && formatMesosValue(replacementValue))]
     })
     const added = isAdditive ? [] : newEntries.filter(([name]) => !oldEntries.some(([otherName]) => otherName === name))

@@ -28,8 +28,8 @@ export interface AgentCheckpoints {
   /** Undefined if the agent would start as a new one. */
   readonly info: (AgentIdentity & { readonly id: string | undefined }) | undefined
   /** What frameworks have reserved, which the agent must still have. */
-  readonly reserved: NamedValues
-  readonly damaged: readonly DamagedCheckpoint[]
+  readonly reservedResources: NamedValues
+  readonly damagedFiles: readonly DamagedCheckpoint[]
   /** The files of the LevelDB in which the agent lists its resource providers. */
   readonly providerRegistry: ReadonlyMap<string, Buffer>
   /** Returns the executor that recovery would find for a task. */
@@ -112,8 +112,8 @@ const dockerContainerType = 1n
 
 /** @param metaContents the `metaContents` folder of the work directory, with only the latest agent below `slaves` */
 export function readAgentCheckpoints(metaContents: FolderContents): AgentCheckpoints {
-  const damaged = findDamagedCheckpoints(metaContents)
-  const damagedPaths = new Set(damaged.map(({ path }) => path))
+  const damagedFiles = findDamagedCheckpoints(metaContents)
+  const damagedPaths = new Set(damagedFiles.map(({ path }) => path))
   const readMessages = (path: string, maxMessages?: number): readonly ProtobufMessage[] => {
     const fileBytes = damagedPaths.has(path) ? undefined : metaContents.files.get(path)
     return fileBytes
@@ -151,8 +151,8 @@ export function readAgentCheckpoints(metaContents: FolderContents): AgentCheckpo
   return {
     bootId: metaContents.files.get('boot_id')?.toString().trim(),
     info: info && decodeAgentInfo(info),
-    reserved: sumResources(reservations.map(decodeResource)),
-    damaged,
+    reservedResources: sumResources(reservations.map(decodeResource)),
+    damagedFiles,
     providerRegistry: new Map(
       [...metaContents.files]
         .filter(([path]) => /^slaves\/[^/]+\/resource_provider_registry\//.test(path))

@@ -36,8 +36,8 @@ export function parseZookeeperUrl(
 /** Returns a JSON object, or undefined for any other text. */
 export function parseJsonObject(text: string): object | undefined {
   try {
-    const value: unknown = JSON.parse(text)
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined
+    const parsedJson: unknown = JSON.parse(text)
+    return typeof parsedJson === 'object' && parsedJson !== null && !Array.isArray(parsedJson) ? parsedJson : undefined
   } catch {
     return undefined
   }
@@ -48,12 +48,12 @@ const oneOf = (...allowedValues: readonly string[]): FlagType => ({
   expected: allowedValues.join(' or '),
   accepts: value => allowedValues.includes(value),
 })
-const duration = (expected: string, minSeconds = 0, maxSeconds = 2 ** 63 / 1e9): FlagType => ({
-  expected,
+const duration = (expectedText: string, minSeconds = 0, maxSeconds = 2 ** 63 / 1e9): FlagType => ({
+  expected: expectedText,
   accepts: value => parseMesosDuration(value) >= minSeconds && parseMesosDuration(value) <= maxSeconds,
 })
-const number = (expected: string, min: number, max: number, pattern = /^\+?\d+$/): FlagType => ({
-  expected,
+const number = (expectedText: string, min: number, max: number, pattern = /^\+?\d+$/): FlagType => ({
+  expected: expectedText,
   accepts: value => pattern.test(value) && Number(value) >= min && Number(value) <= max,
 })
 

@@ -56,17 +56,17 @@ const resourcesSchema = z.array(
 /** Parses `cpus:4;mem(db):1024`, or the same as JSON. @throws InvalidMesosValueError */
 export function parseResourcesFlag(text: string, defaultRole: string): readonly AgentResource[] {
   if (!text.trimStart().startsWith('['))
-    return text.split(';').flatMap(entry => (entry === '' ? [] : [parseResource(entry, defaultRole)]))
+    return text.split(';').flatMap(text => (text === '' ? [] : [parseResource(text, defaultRole)]))
   const { data, error } = resourcesSchema.safeParse(parseJson(text))
   if (!data)
     throw new InvalidMesosValueError(`its JSON is no list of resources, at [${error.issues[0]?.path.join('.')}]`)
   return data.map(resource => {
     const { mount, path } = resource.disk?.source ?? {}
-    const root = (mount ?? path)?.root
+    const diskRoot = (mount ?? path)?.root
     return {
       name: resource.name,
       role: resource.reservations.at(-1)?.role ?? resource.role ?? defaultRole,
-      disk: root === undefined ? undefined : { root, isMount: mount !== undefined },
+      disk: diskRoot === undefined ? undefined : { root: diskRoot, isMount: mount !== undefined },
       value:
         resource.type === 'SCALAR'
           ? toScalar(resource.scalar.value)
@@ -110,16 +110,16 @@ const staticReservation = 1n
 
 /** Reads a `Resource` (mesos.proto) as it was before any framework reserved it. */
 export function decodeResource(message: ProtobufMessage): AgentResource {
-  const reservation = message.messages(13, 'reservations').find(entry => entry.varint(4) === staticReservation)
+  const reservation = message.messages(13, 'reservations').find(candidate => candidate.varint(4) === staticReservation)
   // In the format of before Mesos 1.4, field 8 marks a dynamic reservation.
   const legacyRole = message.bytes(8) === undefined ? message.text(6) : undefined
   const diskSource = message.message(7, 'disk')?.message(3, 'source')
   const mount = diskSource?.message(3, 'mount')
-  const root = (mount ?? diskSource?.message(2, 'path'))?.text(1)
+  const diskRoot = (mount ?? diskSource?.message(2, 'path'))?.text(1)
   return {
     name: message.requiredText(1, 'name'),
     role: reservation?.text(3) ?? legacyRole ?? '*',
-    disk: root === undefined ? undefined : { root, isMount: mount !== undefined },
+    disk: diskRoot === undefined ? undefined : { root: diskRoot, isMount: mount !== undefined },
     value: decodeMesosValue(message, 'resource'),
   }
 }

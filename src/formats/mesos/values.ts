@@ -48,11 +48,11 @@ export function parseMesosValue(rawText: string): MesosValue {
   return toScalar(Number(text))
 }
 
-function areBracketsMatched(text: string, [open, close]: string): boolean {
+function areBracketsMatched(text: string, [openBracket, closeBracket]: string): boolean {
   let depth = 0
   for (const character of text) {
-    if (character === open) depth++
-    if (character === close && --depth < 0) return false
+    if (character === openBracket) depth++
+    if (character === closeBracket && --depth < 0) return false
   }
   return depth === 0
 }
@@ -87,15 +87,15 @@ export function formatMesosValue(value: MesosValue): string {
 }
 
 /** @throws InvalidMesosValueError if the types differ */
-export function addMesosValues(a: MesosValue, b: MesosValue): MesosValue {
-  if (a.type === 'scalar' && b.type === 'scalar') return toScalar(a.amount + b.amount)
-  if (a.type === 'ranges' && b.type === 'ranges') return toRanges([...a.ranges, ...b.ranges])
-  if (a.type === 'set' && b.type === 'set') return toSet([...a.items, ...b.items])
+export function addMesosValues(leftValue: MesosValue, right: MesosValue): MesosValue {
+  if (leftValue.type === 'scalar' && right.type === 'scalar') return toScalar(leftValue.amount + right.amount)
+  if (leftValue.type === 'ranges' && right.type === 'ranges') return toRanges([...leftValue.ranges, ...right.ranges])
+  if (leftValue.type === 'set' && right.type === 'set') return toSet([...leftValue.items, ...right.items])
   throw new InvalidMesosValueError('one name has values of different types')
 }
 
-export const areMesosValuesEqual = (a: MesosValue, b: MesosValue): boolean =>
-  a.type === b.type && formatMesosValue(a) === formatMesosValue(b)
+export const areMesosValuesEqual = (leftValue: MesosValue, rightValue: MesosValue): boolean =>
+  leftValue.type === rightValue.type && formatMesosValue(leftValue) === formatMesosValue(rightValue)
 
 export function containsMesosValue(superset: MesosValue, subset: MesosValue): boolean {
   if (superset.type === 'scalar' && subset.type === 'scalar') return superset.amount >= subset.amount

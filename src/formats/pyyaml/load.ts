@@ -17,8 +17,8 @@ const maxValues = 1_000_000
 const unprintable = /[^\t\n\x20-\x7e\xa0-\u2027\u202a-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u
 
 /** @throws YamlSyntaxError for what PyYAML refuses, and for tags and directives that are not supported */
-export function loadLikePyYaml(source: string): LoadedYaml {
-  const normalizedText = source.replaceAll(/\r\n?|\x85/g, '\n')
+export function loadLikePyYaml(yamlText: string): LoadedYaml {
+  const normalizedText = yamlText.replaceAll(/\r\n?|\x85/g, '\n')
   const badCharMatch = unprintable.exec(normalizedText)
   if (badCharMatch) {
     const charCodeHex = badCharMatch[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
@@ -26,27 +26,27 @@ export function loadLikePyYaml(source: string): LoadedYaml {
     throw new YamlSyntaxError(lineNumber, `there is the invisible character U+${charCodeHex}; delete it`)
   }
   try {
-    return construct(parseYamlNodes(normalizedText), 0, { values: 0 })
+    return construct(parseYamlNodes(normalizedText), 0, { valueCount: 0 })
   } catch (error) {
     if (!(error instanceof YamlSyntaxError)) throw error
-    const mistakes = withUnicodeSpaceErrors(normalizedText, [{ line: error.line, says: error.message }])
-    const { line, says } = mistakes.findLast(mistake => mistake.line <= error.line) ?? { ...error, says: error.message }
+    const errors = withUnicodeSpaceErrors(normalizedText, [{ line: error.line, says: error.message }])
+    const { line, says } = errors.findLast(problem => problem.line <= error.line) ?? { ...error, says: error.message }
     throw new YamlSyntaxError(line, says)
   }
 }
 
 interface Counter {
-  values: number
+  valueCount: number
 }
 
 function construct(node: YamlNode, depth: number, valueCounter: Counter): LoadedYaml {
   const { line, tag } = node
-  if (++valueCounter.values > maxValues) throw new YamlSyntaxError(line, tooManyAliasesMessage)
+  if (++valueCounter.valueCount > maxValues) throw new YamlSyntaxError(line, tooManyAliasesMessage)
   if (depth > maxNestingDepth) throw new YamlSyntaxError(line, nestedTooDeeplyMessage)
   if (node.kind === 'scalar') return { line, value: constructScalar(node) }
   if (tag && tag !== '!' && tag !== (node.kind === 'map' ? '!!map' : '!!seq')) throw unsupportedTagError(line)
-  const build = (child: YamlNode) => construct(child, depth + 1, valueCounter)
-  return { line, value: node.kind === 'list' ? node.items.map(build) : constructMap(node.pairs, build) }
+  const buildChild = (child: YamlNode) => construct(child, depth + 1, valueCounter)
+  return { line, value: node.kind === 'list' ? node.items.map(buildChild) : constructMap(node.pairs, buildChild) }
 }
 
 const isPlainWord = (node: YamlNode, word: string): boolean =>
@@ -54,21 +54,21 @@ const isPlainWord = (node: YamlNode, word: string): boolean =>
 
 /** The last of two equal keys wins, and a map's own keys win over those that `<<` merges into it. */
 function constructMap(pairs: readonly YamlPair[], build: (node: YamlNode) => LoadedYaml): Map<YamlScalar, LoadedYaml> {
-  const map = new Map<YamlScalar, LoadedYaml>()
+  const valueByKey = new Map<YamlScalar, LoadedYaml>()
   for (const [mergeKey, valueNode] of pairs.filter(([keyNode]) => isPlainWord(keyNode, '<<'))) {
     const mergeSource = build(valueNode)
     for (const { value } of Array.isArray(mergeSource.value) ? mergeSource.value.toReversed() : [mergeSource]) {
       if (!(value instanceof Map)) throw new YamlSyntaxError(mergeKey.line, '<< needs a map, or a list of maps')
-      for (const [mergedKey, mergedValue] of value) map.set(mergedKey, mergedValue)
+      for (const [mergedKey, mergedValue] of value) valueByKey.set(mergedKey, mergedValue)
     }
   }
   for (const [key, valueNode] of pairs.filter(([keyNode]) => !isPlainWord(keyNode, '<<'))) {
     const resolvedKey = isPlainWord(key, '=') ? '=' : build(key).value
     if (typeof resolvedKey === 'object' && resolvedKey !== null)
       throw new YamlSyntaxError(key.line, 'a key is a list or a map, as in a {{ placeholder }} that was not filled in')
-    map.set(resolvedKey, build(valueNode))
+    valueByKey.set(resolvedKey, build(valueNode))
   }
-  return map
+  return valueByKey
 }
 
 const typesOfTags: Readonly<Record<string, string>> = {
@@ -81,9 +81,9 @@ const typesOfTags: Readonly<Record<string, string>> = {
 function constructScalar({ text, isPlain, tag, line }: Extract<YamlNode, { kind: 'scalar' }>): YamlScalar {
   if (tag === '!!str' || (!tag && !isPlain)) return text
   if (text === '=' || text === '<<') throw new YamlSyntaxError(line, `a lone ${text} needs quotes`)
-  const value = resolvePlainScalar(text)
-  if (tag && tag !== '!' && typesOfTags[tag] !== typeof value) throw unsupportedTagError(line)
-  return value
+  const resolvedScalar = resolvePlainScalar(text)
+  if (tag && tag !== '!' && typesOfTags[tag] !== typeof resolvedScalar) throw unsupportedTagError(line)
+  return resolvedScalar
 }
 
 const unsupportedTagError = (lineNumber: number): YamlSyntaxError =>

@@ -26,8 +26,8 @@ const maxKeyLength = 1024
 class Parser {
   readonly #cursor: Cursor
   /** An anchor has no node while that is being read. */
-  readonly #anchors = new Map<string, YamlNode | undefined>()
-  #depth = 0
+  readonly #nodeByAnchor = new Map<string, YamlNode | undefined>()
+  #nestingDepth = 0
 
   constructor(text: string) {
     this.#cursor = new Cursor(text)
@@ -43,10 +43,10 @@ class Parser {
     const versionDirective = cursor.column === 0 && cursor.take(/%YAML +1\.\d+(?=[ \n])/y)
     if (!takeMarker('---') && (versionDirective || cursor.next === '%'))
       cursor.fail('of the directives, only %YAML before --- is supported')
-    const root = this.#readBlockNode(-1, 'value')
+    const rootNode = this.#readBlockNode(-1, 'value')
     let hasEndMarker = false
     while (takeMarker('...')) hasEndMarker = true
-    if (cursor.next === undefined) return root
+    if (cursor.next === undefined) return rootNode
     return hasEndMarker || cursor.isAtDocumentEnd ? cursor.fail('a second document begins') : this.#failAtStrayText()
   }
 
@@ -134,7 +134,7 @@ class Parser {
   }
 
   /** Reads a node that needs no lines of its own. `readRest` reads what follows an anchor or a tag. */
-  #readInline(parentColumn: number | undefined, readRest: () => YamlNode): YamlNode {
+  #readInline(parentColumn: number | undefined, readAfterProperty: () => YamlNode): YamlNode {
     const cursor = this.#cursor
     const { line, next } = cursor
     if (next === '[' || next === '{') return this.#nest(() => this.#readFlowCollection())
@@ -142,23 +142,23 @@ class Parser {
     if (isAtPlainScalar(cursor, parentColumn === undefined))
       return { kind: 'scalar', text: readPlainScalar(cursor, parentColumn), isPlain: true, line }
     const aliasName = cursor.take(aliasPattern).slice(1)
-    if (aliasName) return this.#anchors.get(aliasName) ?? cursor.fail('an alias (*) has no anchor (&) above it')
-    return this.#readWithProperty(readRest)
+    if (aliasName) return this.#nodeByAnchor.get(aliasName) ?? cursor.fail('an alias (*) has no anchor (&) above it')
+    return this.#readWithProperty(readAfterProperty)
   }
 
-  #readWithProperty(readRest: () => YamlNode): YamlNode {
+  #readWithProperty(readAfterProperty: () => YamlNode): YamlNode {
     const cursor = this.#cursor
     const tag = cursor.take(tagPattern)
     cursor.take(/ +(?=&)/y)
     const anchorName = cursor.take(anchorPattern).slice(1)
     if (!tag && !anchorName) cursor.fail('a value begins with a special character; put it in quotes')
-    if (this.#anchors.has(anchorName)) cursor.fail('an anchor (&) is there twice')
-    if (anchorName) this.#anchors.set(anchorName, undefined)
+    if (this.#nodeByAnchor.has(anchorName)) cursor.fail('an anchor (&) is there twice')
+    if (anchorName) this.#nodeByAnchor.set(anchorName, undefined)
     if (cursor.lookAhead(() => cursor.take(/ *[*&]/y))) cursor.fail('an anchor or alias follows an anchor or tag')
-    const contentNode = this.#nest(readRest)
+    const contentNode = this.#nest(readAfterProperty)
     if (tag && contentNode.tag) cursor.fail('a value has two tags (!)', contentNode.line)
     const node = tag ? { ...contentNode, tag } : contentNode
-    if (anchorName) this.#anchors.set(anchorName, node)
+    if (anchorName) this.#nodeByAnchor.set(anchorName, node)
     return node
   }
 
@@ -199,9 +199,9 @@ class Parser {
   }
 
   #nest(readNode: () => YamlNode): YamlNode {
-    if (++this.#depth > maxNestingDepth) this.#cursor.fail(nestedTooDeeplyMessage)
+    if (++this.#nestingDepth > maxNestingDepth) this.#cursor.fail(nestedTooDeeplyMessage)
     const node = readNode()
-    this.#depth--
+    this.#nestingDepth--
     return node
   }
 }

@@ -22,34 +22,34 @@ export function readPlainScalar(cursor: Cursor, parentColumn: number | undefined
     !cursor.isAtDocumentEnd &&
     cursor.column > (parentColumn ?? -1) &&
     cursor.take(wordPattern) !== ''
-  let text = cursor.take(wordPattern)
+  let scalarText = cursor.take(wordPattern)
   while (cursor.lookAhead(hasAnotherWord)) {
     const { line } = cursor
     const whitespace = cursor.take(/[ \n]*/y)
-    text += (cursor.line === line ? whitespace : foldBreaks(cursor.line - line)) + cursor.take(wordPattern)
+    scalarText += (cursor.line === line ? whitespace : foldBreaks(cursor.line - line)) + cursor.take(wordPattern)
   }
-  return text
+  return scalarText
 }
 
 /** Unlike the standard, PyYAML lets the further lines of a quoted text begin in any column. */
 export function readQuotedScalar(cursor: Cursor): string {
   const { line } = cursor
-  const quote = cursor.take(/['"]/y)
+  const quoteChar = cursor.take(/['"]/y)
   const skipBreaks = (): number => {
     let breakCount = 0
     for (; cursor.take(/\n/y) && !cursor.isAtDocumentEnd; cursor.take(/[ \t]*/y)) breakCount++
     if (cursor.isAtDocumentEnd) cursor.fail('a closing quote is missing', line)
     return breakCount
   }
-  let text = ''
+  let scalarText = ''
   for (;;) {
-    text += cursor.take(quote === '"' ? /[^"\\ \t\n]*/y : /[^' \t\n]*/y)
-    if (quote === "'" && cursor.take(/''/y)) text += "'"
-    else if (cursor.take(/['"]/y)) return text
-    else if (cursor.take(/\\/y)) text += cursor.next === '\n' ? '\n'.repeat(skipBreaks() - 1) : readEscape(cursor)
+    scalarText += cursor.take(quoteChar === '"' ? /[^"\\ \t\n]*/y : /[^' \t\n]*/y)
+    if (quoteChar === "'" && cursor.take(/''/y)) scalarText += "'"
+    else if (cursor.take(/['"]/y)) return scalarText
+    else if (cursor.take(/\\/y)) scalarText += cursor.next === '\n' ? '\n'.repeat(skipBreaks() - 1) : readEscape(cursor)
     else {
       const whitespace = cursor.take(/[ \t]*/y)
-      text += cursor.next === '\n' || cursor.next === undefined ? foldBreaks(skipBreaks()) : whitespace
+      scalarText += cursor.next === '\n' || cursor.next === undefined ? foldBreaks(skipBreaks()) : whitespace
     }
   }
 }
@@ -71,8 +71,8 @@ const escapes: Readonly<Record<string, string>> = {
 }
 
 function readEscape(cursor: Cursor): string {
-  const letter = cursor.take(/[0abtnvfreN_LP\t "\\/]/y)
-  if (letter) return escapes[letter] ?? letter
+  const escapeLetter = cursor.take(/[0abtnvfreN_LP\t "\\/]/y)
+  if (escapeLetter) return escapes[escapeLetter] ?? escapeLetter
   const codePoint = Number.parseInt(cursor.take(/x[\da-fA-F]{2}|u[\da-fA-F]{4}|U[\da-fA-F]{8}/y).slice(1), 16)
   if (codePoint <= 0x10ffff) return String.fromCodePoint(codePoint)
   return cursor.fail('a backslash between double quotes is no escape; double it, or use single quotes')
@@ -80,11 +80,11 @@ function readEscape(cursor: Cursor): string {
 
 /** Reads a scalar that begins with `|` or `>`. */
 export function readBlockScalar(cursor: Cursor, parentColumn: number): string {
-  const header = cursor.take(/[|>](?:[+-][1-9]?|[1-9][+-]?)?/y)
+  const blockHeader = cursor.take(/[|>](?:[+-][1-9]?|[1-9][+-]?)?/y)
   cursor.take(/ +(?:#[^\n]*)?/y)
   if (cursor.next !== undefined && !cursor.take(/\n/y)) cursor.fail('the text after | or > must begin on the next line')
   const minIndent = Math.max(parentColumn + 1, 1)
-  const indentDigit = /\d/.exec(header)?.[0]
+  const indentDigit = /\d/.exec(blockHeader)?.[0]
   const indent = indentDigit
     ? minIndent + Number(indentDigit) - 1
     : Math.max(
@@ -97,17 +97,17 @@ export function readBlockScalar(cursor: Cursor, parentColumn: number): string {
     for (cursor.take(indentPattern); cursor.take(/\n/y); cursor.take(indentPattern)) breakCount++
     return breakCount
   }
-  const isFoldable = (line: string | undefined) => header[0] === '>' && line !== undefined && !/^[ \t]/.test(line)
-  let [text, breaks] = ['', skipEmptyLines()]
+  const isFoldable = (line: string | undefined) => blockHeader[0] === '>' && line !== undefined && !/^[ \t]/.test(line)
+  let [scalarText, breaks] = ['', skipEmptyLines()]
   let previousLine: string | undefined
   while (cursor.column === indent && cursor.next !== undefined) {
     const line = cursor.take(/[^\n]*/y)
-    text += (isFoldable(previousLine) && isFoldable(line) ? foldBreaks(breaks) : '\n'.repeat(breaks)) + line
+    scalarText += (isFoldable(previousLine) && isFoldable(line) ? foldBreaks(breaks) : '\n'.repeat(breaks)) + line
     previousLine = line
     breaks = cursor.take(/\n/y) ? 1 + skipEmptyLines() : 0
   }
-  if (header.includes('+')) return text + '\n'.repeat(breaks)
-  return header.includes('-') || previousLine === undefined || breaks === 0 ? text : `${text}\n`
+  if (blockHeader.includes('+')) return scalarText + '\n'.repeat(breaks)
+  return blockHeader.includes('-') || previousLine === undefined || breaks === 0 ? scalarText : `${scalarText}\n`
 }
 
 /** Returns the deepest indentation up to the first line with text. */

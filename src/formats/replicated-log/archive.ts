@@ -35,7 +35,7 @@ export type ReplicatedLogCheckResult =
       readonly sound: false
       /** The damaged file in the log's directory, and the offset in it if known. */
       readonly file: string
-      readonly offset: number | undefined
+      readonly damageOffset: number | undefined
       readonly problem: string
     }
 
@@ -52,21 +52,21 @@ export async function decodeLogArchive(
 }
 
 /** Decodes one log directory. */
-export function checkReplicatedLog(log: ReplicatedLogName, files: LevelDbFiles): ReplicatedLogCheckResult {
+export function checkReplicatedLog(logName: ReplicatedLogName, files: LevelDbFiles): ReplicatedLogCheckResult {
   try {
     const replica = readReplica(files)
     const settledReplica = readReplica(markTrailingWritesLearned(files).files)
     return {
-      log,
+      log: logName,
       sound: true,
       replica,
       settledReplica,
       description: describeReplica(replica),
-      concerns: findReasonsNotToRestoreReplica(settledReplica, variables[log]),
+      concerns: findReasonsNotToRestoreReplica(settledReplica, variables[logName]),
     }
   } catch (error) {
     if (!(error instanceof ReplicatedLogDamageError)) throw error
-    return { log, sound: false, file: error.file, offset: error.offset, problem: error.problem }
+    return { log: logName, sound: false, file: error.file, damageOffset: error.offset, problem: error.problem }
   }
 }
 
@@ -100,6 +100,6 @@ export async function readLogArchiveFiles(
   return filesByLog
 }
 
-function isLog(name: string): name is ReplicatedLogName {
-  return Object.hasOwn(variables, name)
+function isLog(folderName: string): folderName is ReplicatedLogName {
+  return Object.hasOwn(variables, folderName)
 }

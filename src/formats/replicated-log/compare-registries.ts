@@ -24,19 +24,19 @@ function listEntries(registry: RegistrySummary): ReadonlySet<string> {
   ])
 }
 
-const rounded = (value: number): number => Number(value.toPrecision(12))
+const rounded = (amount: number): number => Number(amount.toPrecision(12))
 
-const amounts = (resources: Readonly<Record<string, number>>): string =>
-  Object.entries(resources)
-    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+const amounts = (amountByResource: Readonly<Record<string, number>>): string =>
+  Object.entries(amountByResource)
+    .toSorted(([nameA], [nameB]) => (nameA < nameB ? -1 : 1))
     .map(([resourceName, amount]) => `${resourceName} ${rounded(amount)}`)
     .join(', ') || 'none'
 
 export interface RegistryDiff {
   /** Entries that the leader has and the copy lacks. */
-  readonly lacks: readonly string[]
+  readonly missing: readonly string[]
   /** Entries that the copy still has although the leader removed them. */
-  readonly keeps: readonly string[]
+  readonly stale: readonly string[]
 }
 
 /** Returns the registry without its agents, which come and go. */
@@ -51,19 +51,19 @@ export const registryWithoutAgents = (registry: RegistrySummary): RegistrySummar
 export function diffRegistries(copiedRegistry: RegistrySummary, leaderRegistry: RegistrySummary): RegistryDiff {
   const [copyEntries, leaderEntries] = [listEntries(copiedRegistry), listEntries(leaderRegistry)]
   return {
-    lacks: [...leaderEntries].filter(entry => !copyEntries.has(entry)),
-    keeps: [...copyEntries].filter(entry => !leaderEntries.has(entry)),
+    missing: [...leaderEntries].filter(entry => !copyEntries.has(entry)),
+    stale: [...copyEntries].filter(entry => !leaderEntries.has(entry)),
   }
 }
 
 /** Only this many entries are listed. The rest are counted. */
 const maxListed = 20
 
-export function formatRegistryDiff({ lacks, keeps }: RegistryDiff): string[] {
-  const differences = [...lacks.map(entry => `lacks ${entry}`), ...keeps.map(entry => `still has ${entry}`)]
-  return differences.length > maxListed
-    ? [...differences.slice(0, maxListed), `and ${differences.length - maxListed} more`]
-    : differences
+export function formatRegistryDiff({ missing, stale }: RegistryDiff): string[] {
+  const diffLines = [...missing.map(entry => `lacks ${entry}`), ...stale.map(entry => `still has ${entry}`)]
+  return diffLines.length > maxListed
+    ? [...diffLines.slice(0, maxListed), `and ${diffLines.length - maxListed} more`]
+    : diffLines
 }
 
 /**
@@ -72,11 +72,11 @@ export function formatRegistryDiff({ lacks, keeps }: RegistryDiff): string[] {
  */
 export async function findStaleRegistryEntries(
   copiedRegistry: RegistrySummary,
-  oldRegistry: RegistrySummary,
+  earlierLeaderRegistry: RegistrySummary,
   fetchLeaderRegistry: () => Promise<RegistrySummary>,
 ): Promise<RegistryDiff> {
-  const { lacks, keeps } = diffRegistries(copiedRegistry, oldRegistry)
-  if (lacks.length + keeps.length === 0) return { lacks, keeps }
-  const still = listEntries(await fetchLeaderRegistry())
-  return { lacks: lacks.filter(entry => still.has(entry)), keeps: keeps.filter(entry => !still.has(entry)) }
+  const { missing, stale } = diffRegistries(copiedRegistry, earlierLeaderRegistry)
+  if (missing.length + stale.length === 0) return { missing, stale }
+  const leaderNow = listEntries(await fetchLeaderRegistry())
+  return { missing: missing.filter(entry => leaderNow.has(entry)), stale: stale.filter(entry => !leaderNow.has(entry)) }
 }

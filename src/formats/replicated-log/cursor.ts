@@ -38,21 +38,21 @@ export class ByteCursor {
 
   /** Reads a varint of at most 64 bits. */
   varint(): bigint {
-    let value = 0n
-    for (let shift = 0n; shift < 70n; shift += 7n) {
+    let decodedVarint = 0n
+    for (let bitShift = 0n; bitShift < 70n; bitShift += 7n) {
       const byte = this.byte()
-      value |= BigInt(byte & 0x7f) << shift
-      if (byte < 0x80) return BigInt.asUintN(64, value)
+      decodedVarint |= BigInt(byte & 0x7f) << bitShift
+      if (byte < 0x80) return BigInt.asUintN(64, decodedVarint)
     }
     throw new ReplicatedLogDamageError(this.#location, 'a varint does not end')
   }
 
   /** Reads a varint that is a length, an offset or a file number. A value beyond 2^53 can only be damage. */
   count(): number {
-    const value = this.varint()
-    if (value > BigInt(Number.MAX_SAFE_INTEGER))
-      throw new ReplicatedLogDamageError(this.#location, `${value} is too large to be a size`)
-    return Number(value)
+    const varintValue = this.varint()
+    if (varintValue > BigInt(Number.MAX_SAFE_INTEGER))
+      throw new ReplicatedLogDamageError(this.#location, `${varintValue} is too large to be a size`)
+    return Number(varintValue)
   }
 
   prefixed(): Uint8Array {

@@ -36,15 +36,15 @@ export function describeReplica(replica: Replica): ReplicaDescription {
   }
 }
 
-function describeVariable(name: string, variable: LogVariable): VariableDescription {
-  const baseFields = { uuid: variable.uuid, bytes: variable.value.length }
-  switch (name) {
+function describeVariable(variableName: string, variable: LogVariable): VariableDescription {
+  const uuidAndSize = { uuid: variable.uuid, bytes: variable.value.length }
+  switch (variableName) {
     case registryVariableName:
-      return { ...baseFields, ...summarizeRegistryVariable(variable) }
+      return { ...uuidAndSize, ...summarizeRegistryVariable(variable) }
     case overlayVariableName:
-      return { ...baseFields, ...summarizeOverlay(variable) }
+      return { ...uuidAndSize, ...summarizeOverlay(variable) }
     default:
-      return baseFields
+      return uuidAndSize
   }
 }
 
@@ -63,7 +63,7 @@ export function findReasonsNotToRestoreReplica(replica: Replica, variableName: s
 }
 
 function positions(logPositions: readonly number[]): string {
-  const listText = logPositions.slice(0, 5).join(', ')
+  const firstPositionsText = logPositions.slice(0, 5).join(', ')
   const moreText = logPositions.length > 5 ? ` and ${logPositions.length - 5} more` : ''
-  return logPositions.length === 1 ? `position ${listText}` : `positions ${listText}${moreText}`
+  return logPositions.length === 1 ? `position ${firstPositionsText}` : `positions ${firstPositionsText}${moreText}`
 }

@@ -12,7 +12,7 @@ export interface LogCopyOptions {
    * A folder on the same disk in which to leave the copy, for a stopped master. Hard links are enough there, because
    * LevelDB never writes to an old table, log or manifest (google/leveldb DBImpl::Recover).
    */
-  readonly keepFolder?: string
+  readonly localCopyFolder?: string
 }
 
 /**
@@ -20,11 +20,11 @@ export interface LogCopyOptions {
  * The tar stream on stdout is complete only after exit 0; verify it with `decodeLogArchive`.
  * @throws RangeError if `root` is not absolute or `timeoutSeconds` is not positive
  */
-export function buildLogCopyScript({ root, timeoutSeconds, keepFolder }: LogCopyOptions): string {
+export function buildLogCopyScript({ root, timeoutSeconds, localCopyFolder }: LogCopyOptions): string {
   if (!root.startsWith('/')) throw new RangeError(`the folder of the replicated logs must be absolute, not "${root}"`)
   if (!Number.isInteger(timeoutSeconds) || timeoutSeconds < 1)
     throw new RangeError(`${timeoutSeconds} is no number of seconds to wait`)
-  return withVariables(hotCopyScript, { root, timeoutSeconds, keepIn: keepFolder ?? '' })
+  return withVariables(hotCopyScript, { root, timeoutSeconds, keepIn: localCopyFolder ?? '' })
 }
 
 export const streamSavedLogsScript = readScript(import.meta, 'scripts/print-kept-copy.sh')

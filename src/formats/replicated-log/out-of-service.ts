@@ -25,6 +25,6 @@ export const listAgentsOutOfService = ({
 
 /** Compares ids where both are known, since a host that was reinstalled is another agent. */
 export const isSameAgent = (
-  a: Pick<AgentOutOfService, 'id' | 'hostname'>,
+  agent: Pick<AgentOutOfService, 'id' | 'hostname'>,
   b: Pick<AgentOutOfService, 'id' | 'hostname'>,
-): boolean => (a.id && b.id ? a.id === b.id : a.hostname !== undefined && a.hostname === b.hostname)
+): boolean => (agent.id && b.id ? agent.id === b.id : agent.hostname !== undefined && agent.hostname === b.hostname)

@@ -4,9 +4,9 @@ import { type FilePosition, ReplicatedLogDamageError } from './damage.ts'
 
 /** One field as it was encoded. `bits` are little-endian. */
 type WireField =
-  | { readonly number: number; readonly kind: 'varint'; readonly value: bigint }
-  | { readonly number: number; readonly kind: 'bytes'; readonly value: Uint8Array }
-  | { readonly number: number; readonly kind: 'fixed64' | 'fixed32'; readonly bits: Uint8Array }
+  | { readonly fieldNumber: number; readonly kind: 'varint'; readonly value: bigint }
+  | { readonly fieldNumber: number; readonly kind: 'bytes'; readonly value: Uint8Array }
+  | { readonly fieldNumber: number; readonly kind: 'fixed64' | 'fixed32'; readonly fixedBytes: Uint8Array }
 
 /** A message's fields in the order in which they were written. `name` and `location` are used in errors. */
 export class ProtobufMessage {
@@ -33,7 +33,7 @@ export class ProtobufMessage {
 
   double(fieldNumber: number): number | undefined {
     return this.#all(fieldNumber)
-      .map(field => (field.kind === 'fixed64' ? field.bits : this.#wrongKind(field, 'a double')))
+      .map(field => (field.kind === 'fixed64' ? field.fixedBytes : this.#wrongKind(field, 'a double')))
       .map(doubleBytes => new DataView(doubleBytes.buffer, doubleBytes.byteOffset, 8).getFloat64(0, true))
       .at(-1)
   }
@@ -80,7 +80,7 @@ export class ProtobufMessage {
   }
 
   #all(fieldNumber: number): WireField[] {
-    return this.#fields.filter(field => field.number === fieldNumber)
+    return this.#fields.filter(field => field.fieldNumber === fieldNumber)
   }
 
   #allBytes(fieldNumber: number): Uint8Array[] {
@@ -90,7 +90,7 @@ export class ProtobufMessage {
   #wrongKind(field: WireField, expectedKind: string): never {
     throw new ReplicatedLogDamageError(
       this.location,
-      `${this.name}: field ${field.number} is a ${field.kind}, ${expectedKind} was expected`,
+      `${this.name}: field ${field.fieldNumber} is a ${field.kind}, ${expectedKind} was expected`,
     )
   }
 }
@@ -99,25 +99,25 @@ function readFields(bytes: Uint8Array, messageName: string, filePosition: FilePo
   const cursor = new ByteCursor(bytes, filePosition)
   const fields: WireField[] = []
   while (!cursor.done) {
-    const tag = cursor.count()
-    const fieldNumber = Math.floor(tag / 8)
+    const fieldTag = cursor.count()
+    const fieldNumber = Math.floor(fieldTag / 8)
     if (fieldNumber === 0) throw new ReplicatedLogDamageError(filePosition, `${messageName}: a field has the number 0`)
-    fields.push(readField(fieldNumber, tag % 8, cursor, messageName, filePosition))
+    fields.push(readField(fieldNumber, fieldTag % 8, cursor, messageName, filePosition))
   }
   return fields
 }
 
-function readField(number: number, type: number, cursor: ByteCursor, name: string, position: FilePosition): WireField {
+function readField(fieldNo: number, type: number, cursor: ByteCursor, name: string, position: FilePosition): WireField {
   switch (type) {
     case 0:
-      return { number, kind: 'varint', value: cursor.varint() }
+      return { fieldNumber: fieldNo, kind: 'varint', value: cursor.varint() }
     case 1:
-      return { number, kind: 'fixed64', bits: cursor.take(8) }
+      return { fieldNumber: fieldNo, kind: 'fixed64', fixedBytes: cursor.take(8) }
     case 2:
-      return { number, kind: 'bytes', value: cursor.prefixed() }
+      return { fieldNumber: fieldNo, kind: 'bytes', value: cursor.prefixed() }
     case 5:
-      return { number, kind: 'fixed32', bits: cursor.take(4) }
+      return { fieldNumber: fieldNo, kind: 'fixed32', fixedBytes: cursor.take(4) }
     default:
-      throw new ReplicatedLogDamageError(position, `${name}: field ${number} has the unknown wire type ${type}`)
+      throw new ReplicatedLogDamageError(position, `${name}: field ${fieldNo} has the unknown wire type ${type}`)
   }
 }

@@ -23,9 +23,9 @@ export interface ReplicaMetadata {
 
 /** The value accepted at a position. An action without one was promised, but has accepted nothing yet. */
 type ActionPayload =
-  | { readonly type: 'NOP'; readonly tombstone: boolean }
+  | { readonly type: 'NOP'; readonly isTombstone: boolean }
   | { readonly type: 'APPEND'; readonly bytes: Uint8Array }
-  | { readonly type: 'TRUNCATE'; readonly to: number }
+  | { readonly type: 'TRUNCATE'; readonly firstKeptPosition: number }
 
 export interface PaxosActionRecord {
   readonly kind: 'action'
@@ -37,8 +37,8 @@ export interface PaxosActionRecord {
 }
 
 export type VariableOperation =
-  | { readonly type: 'SNAPSHOT'; readonly name: string; readonly uuid: string; readonly value: Uint8Array }
-  | { readonly type: 'EXPUNGE'; readonly name: string }
+  | { readonly type: 'SNAPSHOT'; readonly variableName: string; readonly uuid: string; readonly value: Uint8Array }
+  | { readonly type: 'EXPUNGE'; readonly variableName: string }
 
 const metadataKey = '0000000000'
 
@@ -76,9 +76,9 @@ export function readReplicaRecord(key: string, { value, place }: LevelDbValue): 
 }
 
 function readMetadata(message: ProtobufMessage): ReplicaMetadata {
-  const number = message.required(message.varint(1), 'status')
-  const status = statuses[Number(number)]
-  if (!status) throw new ReplicatedLogDamageError(message.location, `${message.name} has the unknown status ${number}`)
+  const code = message.required(message.varint(1), 'status')
+  const status = statuses[Number(code)]
+  if (!status) throw new ReplicatedLogDamageError(message.location, `${message.name} has the unknown status ${code}`)
   return { kind: 'metadata', status, promised: message.required(message.varint(2), 'promised') }
 }
 
@@ -105,7 +105,7 @@ function readActionPayload(message: ProtobufMessage): ActionPayload | undefined 
     case undefined:
       return undefined
     case 1n:
-      return { type: 'NOP', tombstone: (message.message(6, 'nop')?.varint(1) ?? 0n) !== 0n }
+      return { type: 'NOP', isTombstone: (message.message(6, 'nop')?.varint(1) ?? 0n) !== 0n }
     case 2n: {
       const appendMessage = message.requiredMessage(7, 'append')
       return { type: 'APPEND', bytes: appendMessage.required(appendMessage.bytes(1), 'bytes') }
@@ -113,7 +113,7 @@ function readActionPayload(message: ProtobufMessage): ActionPayload | undefined 
     case 3n:
       return {
         type: 'TRUNCATE',
-        to: readPosition(message.requiredMessage(8, 'truncate'), 1, 'to'),
+        firstKeptPosition: readPosition(message.requiredMessage(8, 'truncate'), 1, 'to'),
       }
     default:
       throw new ReplicatedLogDamageError(message.location, `${message.name} is of the unknown type ${actionType}`)
@@ -138,8 +138,8 @@ function expectKey(key: string, wanted: string, location: FilePosition): void {
  * src/master/main.cpp: 0 diffs between snapshots).
  * @throws ReplicatedLogDamageError
  */
-export function readVariableOperation(bytes: Uint8Array, name: string, filePosition: FilePosition): VariableOperation {
-  const message = new ProtobufMessage(bytes, name, filePosition)
+export function readVariableOperation(bytes: Uint8Array, label: string, filePosition: FilePosition): VariableOperation {
+  const message = new ProtobufMessage(bytes, label, filePosition)
   const operationType = message.required(message.varint(1), 'type')
   switch (operationType) {
     case 1n: {
@@ -147,28 +147,28 @@ export function readVariableOperation(bytes: Uint8Array, name: string, filePosit
       const variableEntry = snapshotMessage.requiredMessage(1, 'entry')
       return {
         type: 'SNAPSHOT',
-        name: variableEntry.requiredText(1, 'name'),
+        variableName: variableEntry.requiredText(1, 'name'),
         uuid: uuidText(variableEntry.required(variableEntry.bytes(2), 'uuid'), variableEntry),
         value: variableEntry.required(variableEntry.bytes(3), 'value'),
       }
     }
     case 2n: {
       const expungeMessage = message.requiredMessage(3, 'expunge')
-      return { type: 'EXPUNGE', name: expungeMessage.requiredText(1, 'name') }
+      return { type: 'EXPUNGE', variableName: expungeMessage.requiredText(1, 'name') }
     }
     case 3n:
       throw new ReplicatedLogDamageError(
         filePosition,
-        `${name} is a DIFF, which dcosctl does not read (Mesos masters never write one)`,
+        `${label} is a DIFF, which dcosctl does not read (Mesos masters never write one)`,
       )
     default:
-      throw new ReplicatedLogDamageError(filePosition, `${name} is of the unknown type ${operationType}`)
+      throw new ReplicatedLogDamageError(filePosition, `${label} is of the unknown type ${operationType}`)
   }
 }
 
-function uuidText(bytes: Uint8Array, entry: ProtobufMessage): string {
+function uuidText(bytes: Uint8Array, message: ProtobufMessage): string {
   if (bytes.length !== 16)
-    throw new ReplicatedLogDamageError(entry.location, `${entry.name}: the uuid has ${bytes.length} bytes, not 16`)
+    throw new ReplicatedLogDamageError(message.location, `${message.name}: the uuid has ${bytes.length} bytes, not 16`)
   return Buffer.from(bytes)
     .toString('hex')
     .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')

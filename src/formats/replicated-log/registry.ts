@@ -157,18 +157,18 @@ const idIn = (message: ProtobufMessage, fieldNumber: number) => ({
   value: message.requiredMessage(fieldNumber, 'id').requiredText(1, 'value'),
 })
 
-const standingIn = (agent: ProtobufMessage, drainField: number, deactivated: number): z.output<typeof standing> => ({
-  deactivated: (agent.varint(deactivated) ?? 0n) !== 0n,
+const standingIn = (agent: ProtobufMessage, drainField: number, flagField: number): z.output<typeof standing> => ({
+  deactivated: (agent.varint(flagField) ?? 0n) !== 0n,
   drain_info: agent.message(drainField, 'drain_info') && {},
 })
 
 const machineIn = (idMessage: ProtobufMessage) => ({ hostname: idMessage.text(1) ?? '', ip: idMessage.text(2) ?? '' })
 
-function windowIn(window: ProtobufMessage): MaintenanceWindow {
-  const unavailability = window.requiredMessage(2, 'unavailability')
+function windowIn(windowMessage: ProtobufMessage): MaintenanceWindow {
+  const unavailability = windowMessage.requiredMessage(2, 'unavailability')
   const durationMessage = unavailability.message(2, 'duration')
   return {
-    machine_ids: window.messages(1, 'machine_ids').map(machineIn),
+    machine_ids: windowMessage.messages(1, 'machine_ids').map(machineIn),
     unavailability: {
       start: { nanoseconds: nanosecondsIn(unavailability.requiredMessage(1, 'start')) },
       duration: durationMessage && { nanoseconds: nanosecondsIn(durationMessage) },
@@ -194,10 +194,10 @@ const amountsIn = (message: ProtobufMessage, fieldNumber: number, fieldName: str
   )
 
 export const toRegistrySummary = (registry: MesosRegistry): RegistrySummary => ({
-  agents: registry.slaves.slaves.map(({ info, ...statusFields }) => ({
+  agents: registry.slaves.slaves.map(({ info, ...drainFields }) => ({
     id: info.id.value,
     hostname: info.hostname,
-    ...toStanding(statusFields),
+    ...toStanding(drainFields),
   })),
   unreachable: registry.unreachable.slaves.map(lostAgent),
   gone: registry.gone.slaves.map(lostAgent),
@@ -226,14 +226,14 @@ const shownWindow = ({ machine_ids, unavailability: { start, duration } }: Maint
 const formatNanoseconds = (time: z.output<typeof nanoseconds>): string =>
   new Date(Number(time.nanoseconds / 1_000_000n)).toISOString()
 
-const lostAgent = ({ id, timestamp, ...statusFields }: z.output<typeof lost>): UnreachableOrGoneAgent => ({
+const lostAgent = ({ id, timestamp, ...drainFields }: z.output<typeof lost>): UnreachableOrGoneAgent => ({
   id: id.value,
   since: formatNanoseconds(timestamp),
-  ...toStanding(statusFields),
+  ...toStanding(drainFields),
 })
 
-const amountsOf = (amounts: Readonly<Record<string, { readonly value: number }>> = {}): Quota['limits'] =>
-  Object.fromEntries(Object.entries(amounts).map(([resourceName, { value }]) => [resourceName, value]))
+const amountsOf = (scalarByResource: Readonly<Record<string, { readonly value: number }>> = {}): Quota['limits'] =>
+  Object.fromEntries(Object.entries(scalarByResource).map(([resourceName, { value }]) => [resourceName, value]))
 
 /**
  * Converts a quota from before quota v2 (Mesos 1.9), when a guarantee was also a limit (apache/mesos docs/quota.md).

@@ -51,12 +51,12 @@ function replicaOf({ values, tornTails }: LevelDbContents): Replica {
   const actions = records.filter(record => record.kind === 'action')
 
   const begin = actions.reduce((maxPosition, action) => Math.max(maxPosition, truncatesTo(action)), 0)
-  const end = actions.reduce((maxPosition, action) => Math.max(maxPosition, action.position), 0)
+  const lastPosition = actions.reduce((maxPosition, action) => Math.max(maxPosition, action.position), 0)
   return {
     status: metadata.status,
     begin,
-    end,
-    holes: holesIn(actions, begin, end),
+    end: lastPosition,
+    holes: holesIn(actions, begin, lastPosition),
     unlearned: actions.filter(action => !action.isLearned && action.position >= begin).map(action => action.position),
     variables: fold(actions.filter(action => action.isLearned && action.position >= begin)),
     tornTails,
@@ -68,21 +68,21 @@ function replicaOf({ values, tornTails }: LevelDbContents): Replica {
  */
 function truncatesTo({ isLearned, position, deed }: PaxosActionRecord): number {
   if (!isLearned) return 0
-  if (deed?.type === 'TRUNCATE') return deed.to
-  return deed?.type === 'NOP' && deed.tombstone ? position + 1 : 0
+  if (deed?.type === 'TRUNCATE') return deed.firstKeptPosition
+  return deed?.type === 'NOP' && deed.isTombstone ? position + 1 : 0
 }
 
 function holesIn(actions: readonly PaxosActionRecord[], firstPosition: number, lastPosition: number): number[] {
-  const holes: number[] = []
+  const missingPositions: number[] = []
   let nextPosition = firstPosition
   const advanceTo = (targetPosition: number, filePosition: { readonly file: string; readonly offset?: number }) => {
-    if (holes.length + targetPosition - nextPosition > maxHoles) {
+    if (missingPositions.length + targetPosition - nextPosition > maxHoles) {
       throw new ReplicatedLogDamageError(
         filePosition,
         `more than ${maxHoles} positions are unknown before position ${targetPosition}`,
       )
     }
-    for (; nextPosition < targetPosition; nextPosition++) holes.push(nextPosition)
+    for (; nextPosition < targetPosition; nextPosition++) missingPositions.push(nextPosition)
   }
   for (const { position, location } of actions) {
     if (position < firstPosition) continue
@@ -90,16 +90,16 @@ function holesIn(actions: readonly PaxosActionRecord[], firstPosition: number, l
     nextPosition = position + 1
   }
   advanceTo(lastPosition + 1, actions.at(-1)?.location ?? { file: 'CURRENT' })
-  return holes
+  return missingPositions
 }
 
 function fold(learnedActions: readonly PaxosActionRecord[]): Map<string, LogVariable> {
-  const variables = new Map<string, LogVariable>()
+  const variableByName = new Map<string, LogVariable>()
   for (const { position, deed, location } of learnedActions) {
     if (deed?.type !== 'APPEND') continue
     const operation = readVariableOperation(deed.bytes, `append at position ${position}`, location)
-    if (operation.type === 'EXPUNGE') variables.delete(operation.name)
-    else variables.set(operation.name, { uuid: operation.uuid, value: operation.value, position })
+    if (operation.type === 'EXPUNGE') variableByName.delete(operation.variableName)
+    else variableByName.set(operation.variableName, { uuid: operation.uuid, value: operation.value, position })
   }
-  return variables
+  return variableByName
 }

@@ -28,16 +28,16 @@ export function markTrailingWritesLearned(files: LevelDbFiles): {
 } {
   const { end, unlearned } = readReplica(files)
   const unlearnedSet = new Set(unlearned)
-  let tailStart = end + 1
-  while (unlearnedSet.has(tailStart - 1)) tailStart--
-  if (tailStart > end) return { files, settledPositions: [] }
+  let firstUnlearnedPosition = end + 1
+  while (unlearnedSet.has(firstUnlearnedPosition - 1)) firstUnlearnedPosition--
+  if (firstUnlearnedPosition > end) return { files, settledPositions: [] }
   const settledPositions: number[] = []
-  const settledEntries = [...readLevelDb(files).values].flatMap(([key, entry]): (readonly [string, Uint8Array])[] => {
-    const record = readReplicaRecord(key, entry)
-    if (record.kind !== 'action' || record.position < tailStart) return [[key, entry.value]]
+  const settledEntries = [...readLevelDb(files).values].flatMap(([key, stored]): (readonly [string, Uint8Array])[] => {
+    const record = readReplicaRecord(key, stored)
+    if (record.kind !== 'action' || record.position < firstUnlearnedPosition) return [[key, stored.value]]
     if (record.deed === undefined) return [] // Drop a position that was only promised and has no value.
     settledPositions.push(record.position)
-    return [[key, learned(entry)]]
+    return [[key, learned(stored)]]
   })
   return { files: buildLevelDbFiles(new Map(settledEntries)), settledPositions }
 }

@@ -15,31 +15,31 @@ export interface CommandLine {
 export function resolveCommandLine(
   { setting, program, args }: UnitCommand,
   unitFilesText: string,
-  variables: ReadonlyMap<string, string>,
+  environment: ReadonlyMap<string, string>,
 ): CommandLine {
   const shownArgs = args.join(' ')
   const matchingLines = listUnitFileValues(unitFilesText, setting).flatMap(settingValue => {
     const [firstWord = '', ...argumentWords] = splitWords(settingValue)
     const [, ...resolvedWords] = new RegExp(`^${argumentWords.map(toPattern).join(' ')}$`, 's').exec(shownArgs) ?? []
-    const isSame = firstWord.endsWith(program.replace(/.*\//, '')) && resolvedWords.length === argumentWords.length
-    return isSame && (argumentWords.length > 0 || shownArgs === '')
+    const isMatch = firstWord.endsWith(program.replace(/.*\//, '')) && resolvedWords.length === argumentWords.length
+    return isMatch && (argumentWords.length > 0 || shownArgs === '')
       ? [{ words: resolvedWords, prefixes: /^[-@:+!]*/.exec(firstWord)?.[0] ?? '' }]
       : []
   })
   const { words = args, prefixes = '' } = matchingLines.at(-1) ?? {}
-  const expandedArgs = prefixes.includes(':') ? words : words.flatMap(word => expandVariables(word, variables))
+  const expandedArgs = prefixes.includes(':') ? words : words.flatMap(word => expandVariables(word, environment))
   return { argv: [program, ...expandedArgs], isPrivileged: /[+!]/.test(prefixes) }
 }
 
 /** Returns the values of a setting, from the last empty one on, which resets the list. */
-export function listUnitFileValues(unitFilesText: string, setting: string): readonly string[] {
+export function listUnitFileValues(unitFilesText: string, settingName: string): readonly string[] {
   const values = unitFilesText
     .replaceAll(/^[ \t]*[#;].*\n/gm, '')
     .replaceAll(/\\\r?\n/g, ' ')
     .split('\n')
     .flatMap(line => {
-      const [key = '', value] = line.split(/=(.*)/s)
-      return key.trim() === setting && value !== undefined ? [value.trim()] : []
+      const [lineKey = '', lineValue] = line.split(/=(.*)/s)
+      return lineKey.trim() === settingName && lineValue !== undefined ? [lineValue.trim()] : []
     })
   return values.slice(values.lastIndexOf('') + 1)
 }
@@ -63,7 +63,7 @@ const toPattern = (word: string): string =>
     .join('\\S*')})`
 
 /** `$NAME` as a word of its own is split into words. `${NAME}` is not, and may stand anywhere. */
-function expandVariables(word: string, variables: ReadonlyMap<string, string>): readonly string[] {
-  if (/^\$\w+$/.test(word)) return splitWords(variables.get(word.slice(1)) ?? '')
-  return [word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name ? (variables.get(name) ?? '') : '$'))]
+function expandVariables(word: string, environment: ReadonlyMap<string, string>): readonly string[] {
+  if (/^\$\w+$/.test(word)) return splitWords(environment.get(word.slice(1)) ?? '')
+  return [word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) => (name ? (environment.get(name) ?? '') : '$'))]
 }

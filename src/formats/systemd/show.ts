@@ -29,14 +29,14 @@ function parseUnit(showOutput: string): ShownUnit {
   const lines = showOutput.split('\n')
   const getValues = (property: string): readonly string[] =>
     lines.flatMap(line => (line.startsWith(`${property}=`) ? [line.slice(property.length + 1)] : []))
-  const get = (property: string): string => getValues(property)[0] ?? ''
+  const getProperty = (property: string): string => getValues(property)[0] ?? ''
   return {
-    name: get('Id').replace(/\.service$/, ''),
-    get,
+    name: getProperty('Id').replace(/\.service$/, ''),
+    get: getProperty,
     commands: (['ExecStartPre', 'ExecStart'] as const).flatMap(execSetting =>
       getValues(execSetting).flatMap(commandText => parseCommand(execSetting, commandText)),
     ),
-    environment: parseEnvironment(get('Environment')),
+    environment: parseEnvironment(getProperty('Environment')),
     // systemd 219 prints this property without its last letter.
     environmentFiles: [...getValues('EnvironmentFiles'), ...getValues('EnvironmentFile')].flatMap(fileSetting => {
       const [, path, ignoreErrorsText] = /^(.+) \(ignore_errors=(yes|no)\)$/.exec(fileSetting) ?? []
@@ -51,13 +51,13 @@ function parseCommand(setting: UnitCommand['setting'], text: string): readonly U
 }
 
 /** Newer versions quote an assignment with a space. In 219, a word without a name belongs to the one before. */
-function parseEnvironment(text: string): readonly (readonly [string, string])[] {
+function parseEnvironment(environmentText: string): readonly (readonly [string, string])[] {
   const assignments: [string, string][] = []
-  for (const [, quotedWord, plainWord = ''] of text.matchAll(/"((?:[^"\\]|\\.)*)"(?!\S)|(\S+)/g)) {
+  for (const [, quotedWord, plainWord = ''] of environmentText.matchAll(/"((?:[^"\\]|\\.)*)"(?!\S)|(\S+)/g)) {
     const word = quotedWord?.replace(/\\(.)/g, '$1') ?? plainWord
-    const [, variableName, value = ''] = /^(\w+)=(.*)$/s.exec(word) ?? []
+    const [, variableName, variableValue = ''] = /^(\w+)=(.*)$/s.exec(word) ?? []
     const lastAssignment = assignments.at(-1)
-    if (variableName !== undefined) assignments.push([variableName, value])
+    if (variableName !== undefined) assignments.push([variableName, variableValue])
     else if (lastAssignment) lastAssignment[1] += ` ${word}`
   }
   return assignments

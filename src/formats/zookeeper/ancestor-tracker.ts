@@ -9,40 +9,40 @@ export class AncestorTracker {
   /** The path of the last znode, which contains those of its ancestors. */
   #path = Buffer.alloc(1024)
   /** The path lengths and snapshot indexes of the znode and its ancestors, starting at the root. */
-  readonly #lengths: number[] = []
-  readonly #places: number[] = []
+  readonly #pathLengths: number[] = []
+  readonly #snapshotIndexes: number[] = []
   /** False once a parent was not among the ancestors. */
-  depthFirst = true
+  isDepthFirst = true
 
   /** Returns the parent's snapshot index. Undefined for the root, or if the order does not reveal it. */
   parentOf(znode: SnapshotZnode, snapshotIndex: number): number | undefined {
     const { bytes, pathStart, pathEnd } = znode
     if (pathStart === pathEnd) {
-      if (this.#places.length > 0) throw new DamagedFileError(0, 'one root', 'a second one')
+      if (this.#snapshotIndexes.length > 0) throw new DamagedFileError(0, 'one root', 'a second one')
       this.#remember(0, snapshotIndex)
       return undefined
     }
-    if (this.#places.length === 0) throw new DamagedFileError(0, 'the root as the first znode', znode.key)
-    const parentLength = Math.max(findLastSlash(bytes, pathStart, pathEnd) - pathStart, 0)
-    while ((this.#lengths.at(-1) ?? 0) > parentLength) {
-      this.#lengths.pop()
-      this.#places.pop()
+    if (this.#snapshotIndexes.length === 0) throw new DamagedFileError(0, 'the root as the first znode', znode.key)
+    const parentPathLength = Math.max(findLastSlash(bytes, pathStart, pathEnd) - pathStart, 0)
+    while ((this.#pathLengths.at(-1) ?? 0) > parentPathLength) {
+      this.#pathLengths.pop()
+      this.#snapshotIndexes.pop()
     }
-    if (this.#lengths.at(-1) !== parentLength || !this.#begins(bytes, pathStart, parentLength)) {
-      this.depthFirst = false
+    if (this.#pathLengths.at(-1) !== parentPathLength || !this.#begins(bytes, pathStart, parentPathLength)) {
+      this.isDepthFirst = false
       return undefined
     }
-    const parentIndex = this.#places.at(-1)
+    const parentIndex = this.#snapshotIndexes.at(-1)
     const pathLength = pathEnd - pathStart
     if (pathLength > this.#path.length) this.#path = Buffer.concat([this.#path], 2 * pathLength)
-    bytes.copy(this.#path, parentLength, pathStart + parentLength, pathEnd)
+    bytes.copy(this.#path, parentPathLength, pathStart + parentPathLength, pathEnd)
     this.#remember(pathLength, snapshotIndex)
     return parentIndex
   }
 
   #remember(pathLength: number, snapshotIndex: number): void {
-    this.#lengths.push(pathLength)
-    this.#places.push(snapshotIndex)
+    this.#pathLengths.push(pathLength)
+    this.#snapshotIndexes.push(snapshotIndex)
   }
 
   /** Whether the last path and this one start with the same `length` bytes. */

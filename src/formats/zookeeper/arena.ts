@@ -13,9 +13,9 @@ export class ArenaBlock {
   /** A view of the same memory as `bytes`. */
   readonly view: DataView
 
-  constructor(size: number) {
-    this.bytes = Buffer.allocUnsafeSlow(size)
-    this.view = new DataView(this.bytes.buffer, this.bytes.byteOffset, size)
+  constructor(byteCount: number) {
+    this.bytes = Buffer.allocUnsafeSlow(byteCount)
+    this.view = new DataView(this.bytes.buffer, this.bytes.byteOffset, byteCount)
   }
 }
 
@@ -23,31 +23,31 @@ const NOTHING = new ArenaBlock(0)
 
 export class ByteArena {
   readonly #blocks: ArenaBlock[] = [NOTHING]
-  readonly #freeBlocks: number[] = []
+  readonly #freeBlockIndexes: number[] = []
   /**
    * Free lists by size in units. Each holds the address of a free piece, whose first bytes hold the address of the
    * next.
    */
-  readonly #freeLists = new Uint32Array(LARGEST_SHARED / UNIT + 1)
-  #shared = 0
-  #usedBytes = BLOCK_BYTES
+  readonly #freeHeadBySize = new Uint32Array(LARGEST_SHARED / UNIT + 1)
+  #sharedBlockIndex = 0
+  #sharedUsedBytes = BLOCK_BYTES
 
   /** Allocates `roundUpToSizeClass(bytes)` bytes and returns their address, which is never 0. */
   take(byteCount: number): number {
     const roundedSize = roundUpToSizeClass(byteCount)
     if (roundedSize > LARGEST_SHARED) return this.#add(roundedSize) * UNITS_PER_BLOCK
     const unitCount = roundedSize / UNIT
-    const freeAddress = this.#freeLists[unitCount] ?? 0
+    const freeAddress = this.#freeHeadBySize[unitCount] ?? 0
     if (freeAddress !== 0) {
-      this.#freeLists[unitCount] = this.block(freeAddress).view.getUint32(this.start(freeAddress))
+      this.#freeHeadBySize[unitCount] = this.block(freeAddress).view.getUint32(this.start(freeAddress))
       return freeAddress
     }
-    if (this.#usedBytes + roundedSize > BLOCK_BYTES) {
-      this.#shared = this.#add(BLOCK_BYTES)
-      this.#usedBytes = 0
+    if (this.#sharedUsedBytes + roundedSize > BLOCK_BYTES) {
+      this.#sharedBlockIndex = this.#add(BLOCK_BYTES)
+      this.#sharedUsedBytes = 0
     }
-    const address = this.#shared * UNITS_PER_BLOCK + this.#usedBytes / UNIT
-    this.#usedBytes += roundedSize
+    const address = this.#sharedBlockIndex * UNITS_PER_BLOCK + this.#sharedUsedBytes / UNIT
+    this.#sharedUsedBytes += roundedSize
     return address
   }
 
@@ -57,11 +57,11 @@ export class ByteArena {
     if (roundedSize > LARGEST_SHARED) {
       const blockIndex = Math.floor(address / UNITS_PER_BLOCK)
       this.#blocks[blockIndex] = NOTHING
-      this.#freeBlocks.push(blockIndex)
+      this.#freeBlockIndexes.push(blockIndex)
       return
     }
-    this.block(address).view.setUint32(this.start(address), this.#freeLists[roundedSize / UNIT] ?? 0)
-    this.#freeLists[roundedSize / UNIT] = address
+    this.block(address).view.setUint32(this.start(address), this.#freeHeadBySize[roundedSize / UNIT] ?? 0)
+    this.#freeHeadBySize[roundedSize / UNIT] = address
   }
 
   block(address: number): ArenaBlock {
@@ -75,7 +75,7 @@ export class ByteArena {
 
   #add(blockBytes: number): number {
     const block = new ArenaBlock(blockBytes)
-    const freeBlockIndex = this.#freeBlocks.pop()
+    const freeBlockIndex = this.#freeBlockIndexes.pop()
     if (freeBlockIndex !== undefined) {
       this.#blocks[freeBlockIndex] = block
       return freeBlockIndex

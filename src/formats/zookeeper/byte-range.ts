@@ -21,9 +21,9 @@ export class ByteSpan {
   }
 
   get isAscii(): boolean {
-    let combinedBits = 0
-    for (let offset = this.start; offset < this.end; offset++) combinedBits |= this.bytes[offset] ?? 0
-    return combinedBits < 0x80
+    let orOfAllBytes = 0
+    for (let offset = this.start; offset < this.end; offset++) orOfAllBytes |= this.bytes[offset] ?? 0
+    return orOfAllBytes < 0x80
   }
 
   /** The index of the last slash in `bytes`, or a value below `start` if there is none. */

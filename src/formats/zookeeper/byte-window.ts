@@ -15,20 +15,20 @@ export class BufferedStreamReader {
   bytes: Buffer = NOTHING
   view = viewOf(NOTHING)
   offset = 0
-  readonly #pieces: AsyncIterator<Uint8Array>
+  readonly #sourceChunks: AsyncIterator<Uint8Array>
   /** The part of the last piece that is not in `bytes` yet. */
-  #remainder: Uint8Array | undefined
-  #takenBefore = 0
-  #summedTo = 0
-  #sum = 1
+  #unbufferedBytes: Uint8Array | undefined
+  #bufferStartOffset = 0
+  #checksumOffset = 0
+  #checksum = 1
 
   constructor(sourceChunks: Pieces) {
-    this.#pieces = sourceChunks[Symbol.asyncIterator]()
+    this.#sourceChunks = sourceChunks[Symbol.asyncIterator]()
   }
 
   /** The offset of `offset` in the stream. */
   get position(): number {
-    return this.#takenBefore + this.offset
+    return this.#bufferStartOffset + this.offset
   }
 
   get available(): number {
@@ -41,8 +41,8 @@ export class BufferedStreamReader {
     const chunks: Uint8Array[] = this.available > 0 ? [this.bytes.subarray(this.offset)] : []
     let bufferedLength = this.available
     this.#sumTaken()
-    this.#takenBefore += this.offset
-    this.#summedTo = 0
+    this.#bufferStartOffset += this.offset
+    this.#checksumOffset = 0
     this.offset = 0
     while (bufferedLength < byteCount) {
       // Copy the last chunk, because the source may reuse its buffer for the next one.
@@ -51,10 +51,10 @@ export class BufferedStreamReader {
       const chunk = await this.#nextPiece()
       if (!chunk) break
       // Copies only a record that spans two pieces; the rest is read in place.
-      const wantedBytes = chunks.length === 0 ? chunk.length : Math.min(byteCount - bufferedLength, chunk.length)
-      chunks.push(chunk.subarray(0, wantedBytes))
-      bufferedLength += wantedBytes
-      if (wantedBytes < chunk.length) this.#remainder = chunk.subarray(wantedBytes)
+      const bytesToTake = chunks.length === 0 ? chunk.length : Math.min(byteCount - bufferedLength, chunk.length)
+      chunks.push(chunk.subarray(0, bytesToTake))
+      bufferedLength += bytesToTake
+      if (bytesToTake < chunk.length) this.#unbufferedBytes = chunk.subarray(bytesToTake)
     }
     const [firstChunk] = chunks
     this.bytes = firstChunk && chunks.length === 1 ? asBuffer(firstChunk) : Buffer.concat(chunks, bufferedLength)
@@ -68,25 +68,25 @@ export class BufferedStreamReader {
 
   checksum(): number {
     this.#sumTaken()
-    return this.#sum
+    return this.#checksum
   }
 
   /** Closes the underlying file or socket. */
   async close(): Promise<void> {
-    await this.#pieces.return?.()
+    await this.#sourceChunks.return?.()
   }
 
   async #nextPiece(): Promise<Uint8Array | undefined> {
-    const leftover = this.#remainder
-    this.#remainder = undefined
-    if (leftover) return leftover
-    const readResult = await this.#pieces.next()
+    const leftoverChunk = this.#unbufferedBytes
+    this.#unbufferedBytes = undefined
+    if (leftoverChunk) return leftoverChunk
+    const readResult = await this.#sourceChunks.next()
     return readResult.done ? undefined : readResult.value
   }
 
   #sumTaken(): void {
-    this.#sum = adler32FromView(this.view, this.#summedTo, this.offset, this.#sum)
-    this.#summedTo = this.offset
+    this.#checksum = adler32FromView(this.view, this.#checksumOffset, this.offset, this.#checksum)
+    this.#checksumOffset = this.offset
   }
 }
 

@@ -10,12 +10,12 @@ export interface ChangedPaths {
    * Hashes of the changed paths, including the parents of created or deleted znodes. A hash collision only keeps one
    * more znode in memory.
    */
-  readonly paths: HashSet
+  readonly pathHashes: HashSet
   /** The sessions that ended. Their ephemeral znodes in the snapshot disappear too. */
   readonly ended: Set<bigint>
 }
 
-export const createChangedPaths = (): ChangedPaths => ({ paths: new HashSet(), ended: new Set() })
+export const createChangedPaths = (): ChangedPaths => ({ pathHashes: new HashSet(), ended: new Set() })
 
 export function recordChangedPaths(
   changedPaths: ChangedPaths,
@@ -30,7 +30,7 @@ export function recordChangedPaths(
     case 'setData':
     case 'setAcl': {
       const { bytes, start, end, length } = change.path
-      changedPaths.paths.add(hashPath(bytes, start, length === 1 ? start : end))
+      changedPaths.pathHashes.add(hashPath(bytes, start, length === 1 ? start : end))
       return
     }
     case 'closeSession':
@@ -38,7 +38,7 @@ export function recordChangedPaths(
       for (const ephemeralPath of change.paths ?? []) recordPathAndParent(changedPaths, ephemeralPath)
       return
     case 'multi':
-      for (const subChange of change.changes) recordChangedPaths(changedPaths, transaction, subChange)
+      for (const subChange of change.subChanges) recordChangedPaths(changedPaths, transaction, subChange)
       return
     case 'createSession':
     case 'check':
@@ -48,7 +48,7 @@ export function recordChangedPaths(
 }
 
 /** Records a created or deleted path as changed, and its parent too, whose stat changes with it. */
-export function recordPathAndParent({ paths }: ChangedPaths, { bytes, start, end }: ByteSpan): void {
-  paths.add(hashPath(bytes, start, end))
-  paths.add(hashPath(bytes, start, Math.max(findLastSlash(bytes, start, end), start)))
+export function recordPathAndParent({ pathHashes }: ChangedPaths, { bytes, start, end }: ByteSpan): void {
+  pathHashes.add(hashPath(bytes, start, end))
+  pathHashes.add(hashPath(bytes, start, Math.max(findLastSlash(bytes, start, end), start)))
 }

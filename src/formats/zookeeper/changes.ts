@@ -31,7 +31,7 @@ export interface LoggedChange {
  */
 export type ChangeLogEntry =
   | { readonly kind: 'change'; readonly change: LoggedChange }
-  | { readonly kind: 'trouble'; readonly note: DamageNote }
+  | { readonly kind: 'trouble'; readonly damage: DamageNote }
 
 /**
  * Yields every change, leaving out failed requests. ZooKeeper 3.4 does not log which ephemerals were deleted with a
@@ -46,9 +46,9 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upToZxid?: b
   for (const log of logs) {
     for await (const logPart of decodeTransactionLog(files.open(log.file))) {
       if (logPart.kind === 'end') {
-        logEnd = { file: log.file, end: logPart.end }
+        logEnd = { file: log.file, end: logPart.logEnd }
         // A copy may normally end with half a record, so report only real damage.
-        if (logPart.end.kind === 'damaged') yield problem(log.file, logPart.end)
+        if (logPart.logEnd.kind === 'damaged') yield problem(log.file, logPart.logEnd)
         continue
       }
       for (const { offset, transaction } of logPart.records) {
@@ -69,50 +69,50 @@ export async function* readLoggedChanges(files: ZookeeperDataFiles, upToZxid?: b
 
 const problem = (file: string, { offset, expected, saw }: Omit<DamageNote, 'file'>): ChangeLogEntry => ({
   kind: 'trouble',
-  note: { file, offset, expected, saw },
+  damage: { file, offset, expected, saw },
 })
 
 function* effects(transaction: Transaction, change: TxnBody, ownedPaths: OwnedPaths): Generator<LoggedChange> {
   const { zxid, time, session } = transaction
-  const baseFields = { zxid, time, session }
+  const txnFields = { zxid, time, session }
   switch (change.kind) {
     case 'create': {
       const path = change.path.latin1()
-      const ephemeral = change.lifetime.kind === 'ephemeral'
-      if (ephemeral) ownedPaths.add(path, session)
-      const bytes = change.data?.length ?? 0
-      yield { ...baseFields, op: 'create', path, bytes, ...(ephemeral ? { ephemeral } : {}) }
+      const isEphemeral = change.lifetime.kind === 'ephemeral'
+      if (isEphemeral) ownedPaths.add(path, session)
+      const dataBytes = change.data?.length ?? 0
+      yield { ...txnFields, op: 'create', path, bytes: dataBytes, ...(isEphemeral ? { ephemeral: isEphemeral } : {}) }
       return
     }
     case 'delete': {
       const path = change.path.latin1()
       ownedPaths.remove(path)
-      yield { ...baseFields, op: 'delete', path }
+      yield { ...txnFields, op: 'delete', path }
       return
     }
     case 'setData': {
       const { version, data } = change
-      yield { ...baseFields, op: 'setData', path: keyOf(change.path), version, bytes: data?.length ?? 0 }
+      yield { ...txnFields, op: 'setData', path: keyOf(change.path), version, bytes: data?.length ?? 0 }
       return
     }
     case 'setAcl':
-      yield { ...baseFields, op: 'setAcl', path: keyOf(change.path), version: change.version }
+      yield { ...txnFields, op: 'setAcl', path: keyOf(change.path), version: change.version }
       return
     case 'createSession':
-      yield { ...baseFields, op: 'createSession', path: undefined }
+      yield { ...txnFields, op: 'createSession', path: undefined }
       return
     case 'closeSession': {
       const ephemeralPaths = new Set([...(change.paths ?? []).map(path => path.latin1()), ...ownedPaths.of(session)])
       for (const path of ephemeralPaths) {
         ownedPaths.remove(path)
-        yield { ...baseFields, op: 'delete', path, ephemeral: true, sessionEnded: true }
+        yield { ...txnFields, op: 'delete', path, ephemeral: true, sessionEnded: true }
       }
-      yield { ...baseFields, op: 'closeSession', path: undefined }
+      yield { ...txnFields, op: 'closeSession', path: undefined }
       return
     }
     case 'multi':
-      if (change.changes.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
-      for (const subChange of change.changes) yield* effects(transaction, subChange, ownedPaths)
+      if (change.subChanges.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
+      for (const subChange of change.subChanges) yield* effects(transaction, subChange, ownedPaths)
       return
     case 'check':
     case 'error':
@@ -127,13 +127,13 @@ const keyOf = (path: ByteSpan): string => (path.length === 1 ? '' : path.latin1(
 async function ownersBefore(
   firstZxid: bigint,
   snapshots: readonly SnapshotFileInfo[],
-  files: ZookeeperDataFiles,
+  dataFiles: ZookeeperDataFiles,
   ephemeralOwners: OwnedPaths,
 ): Promise<void> {
   for (const { file, compression } of snapshots) {
     const ephemerals: [path: string, session: bigint][] = []
     try {
-      for await (const snapshotPart of decodeSnapshot(decompressSnapshot(files.open(file), compression))) {
+      for await (const snapshotPart of decodeSnapshot(decompressSnapshot(dataFiles.open(file), compression))) {
         if (snapshotPart.kind !== 'znodes') continue
         for (const znode of snapshotPart.znodes) {
           if (!znode.isOwned) continue
@@ -151,25 +151,25 @@ async function ownersBefore(
 }
 
 class OwnedPaths {
-  readonly #sessions = new Map<string, bigint>()
-  readonly #paths = new Map<bigint, Set<string>>()
+  readonly #sessionByPath = new Map<string, bigint>()
+  readonly #pathsBySession = new Map<bigint, Set<string>>()
 
   add(path: string, session: bigint): void {
-    this.#sessions.set(path, session)
-    const sessionPaths = this.#paths.get(session) ?? new Set()
-    this.#paths.set(session, sessionPaths.add(path))
+    this.#sessionByPath.set(path, session)
+    const sessionPaths = this.#pathsBySession.get(session) ?? new Set()
+    this.#pathsBySession.set(session, sessionPaths.add(path))
   }
 
   of(session: bigint): ReadonlySet<string> {
-    return this.#paths.get(session) ?? new Set()
+    return this.#pathsBySession.get(session) ?? new Set()
   }
 
   remove(path: string): void {
-    const session = this.#sessions.get(path)
+    const session = this.#sessionByPath.get(path)
     if (session === undefined) return
-    this.#sessions.delete(path)
-    const sessionPaths = this.#paths.get(session)
+    this.#sessionByPath.delete(path)
+    const sessionPaths = this.#pathsBySession.get(session)
     sessionPaths?.delete(path)
-    if (sessionPaths?.size === 0) this.#paths.delete(session)
+    if (sessionPaths?.size === 0) this.#pathsBySession.delete(session)
   }
 }

@@ -13,24 +13,24 @@ import { LargestZnodeTracker } from './znode-sizes.ts'
 export interface VerifiedSnapshot {
   readonly seal: SnapshotTrailer
   /** The greatest zxid in any znode's stat. The snapshot can't be older. */
-  readonly latestSeen: bigint
+  readonly maxStatZxid: bigint
   /** The latest modification time of any znode, in ms by the leaders' clocks. */
-  readonly latestTime: number
-  readonly sizes: LargestZnodeTracker
+  readonly latestMtimeMs: number
+  readonly largestZnodes: LargestZnodeTracker
 }
 
 /** Verifies a snapshot and summarizes it. @throws DamagedFileError if anything is wrong */
 export async function checkSnapshot(snapshotStream: AsyncIterable<Uint8Array>): Promise<VerifiedSnapshot> {
   const zxidTracker = new MaxZxidTracker()
-  let latestTime = 0
-  const sizes = new LargestZnodeTracker()
+  let latestMtimeMs = 0
+  const largestZnodes = new LargestZnodeTracker()
   for await (const part of decodeSnapshot(snapshotStream)) {
-    if (part.kind === 'sealed') return { seal: part.seal, latestSeen: zxidTracker.zxid, latestTime, sizes }
+    if (part.kind === 'sealed') return { seal: part.seal, maxStatZxid: zxidTracker.zxid, latestMtimeMs, largestZnodes }
     if (part.kind !== 'znodes') continue
     for (const znode of part.znodes) {
       const { mtime } = znode
-      if (mtime > latestTime) latestTime = mtime
-      sizes.add(znode)
+      if (mtime > latestMtimeMs) latestMtimeMs = mtime
+      largestZnodes.add(znode)
       zxidTracker.see(znode)
     }
   }

@@ -44,12 +44,12 @@ export function isNextZxid(zxid: bigint, nextZxid: bigint): boolean {
   return nextZxid === zxid + 1n || (nextZxid >> 32n > zxid >> 32n && (nextZxid & 0xffff_ffffn) === 1n)
 }
 
-export function minZxid(a: bigint, b: bigint): bigint {
-  if (a < b) return a
-  return b
+export function minZxid(zxid: bigint, otherZxid: bigint): bigint {
+  if (zxid < otherZxid) return zxid
+  return otherZxid
 }
 
-export function maxZxid(a: bigint, b: bigint): bigint {
-  if (a > b) return a
-  return b
+export function maxZxid(zxid: bigint, otherZxid: bigint): bigint {
+  if (zxid > otherZxid) return zxid
+  return otherZxid
 }

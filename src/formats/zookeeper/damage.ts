@@ -11,18 +11,18 @@ export interface DamageNote {
 export class DamagedFileError extends Error {
   readonly offset: number
   readonly expected: string
-  readonly saw: string
+  readonly observed: string
 
   constructor(offset: number, expected: string, actual: string) {
     super(`at byte ${offset}: expected ${expected}, saw ${actual}`)
     this.name = 'DamagedFileError'
     this.offset = offset
     this.expected = expected
-    this.saw = actual
+    this.observed = actual
   }
 
   in(file: string): DamageNote {
-    return { file, offset: this.offset, expected: this.expected, saw: this.saw }
+    return { file, offset: this.offset, expected: this.expected, saw: this.observed }
   }
 }
 

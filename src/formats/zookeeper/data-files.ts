@@ -39,9 +39,9 @@ export interface BaseSnapshot {
   readonly snapshot: SnapshotFileInfo | undefined
   readonly zxid: bigint
   readonly znodes: number
-  readonly latestSeen: bigint
+  readonly maxStatZxid: bigint
   readonly fuzzEnd: bigint | undefined
   /** The time (ms) after which no transaction can be partly in the snapshot. Undefined if unknown. */
-  readonly settledAfter: number | undefined
-  readonly since36: boolean
+  readonly settledAfterMs: number | undefined
+  readonly isZk36Plus: boolean
 }

@@ -43,37 +43,37 @@ export class DataTree {
   /** The znodes that the logs change. */
   readonly tree: ZnodeTree
   readonly rules: ReplayRulesVersion
-  readonly #files: ZookeeperDataFiles
-  readonly #base: BaseSnapshot
+  readonly #dataFiles: ZookeeperDataFiles
+  readonly #baseSnapshot: BaseSnapshot
   readonly #unchangedStats: UnchangedZnodeStats
   /** For each snapshot index, 1 if the znode is in `tree`. */
   readonly #isInTree: Uint8Array
   /** For each snapshot index, the znode's number of children. */
-  readonly #children: Uint32Array
+  readonly #childCounts: Uint32Array
 
   constructor(files: ZookeeperDataFiles, baseSnapshot: BaseSnapshot, replayRules: ReplayRulesVersion) {
     this.tree = baseSnapshot.snapshot ? createEmptyTree() : createInitialZookeeperTree(replayRules)
-    this.#files = files
-    this.#base = baseSnapshot
+    this.#dataFiles = files
+    this.#baseSnapshot = baseSnapshot
     this.rules = replayRules
     this.#unchangedStats = new UnchangedZnodeStats(replayRules)
     this.#isInTree = new Uint8Array(baseSnapshot.znodes)
-    this.#children = new Uint32Array(baseSnapshot.znodes)
+    this.#childCounts = new Uint32Array(baseSnapshot.znodes)
   }
 
   get totals(): ZnodeTotals {
-    const heldTotals = computeTreeTotals(this.tree, this.rules)
-    const untouchedTotals = this.#unchangedStats.totals
+    const changedTotals = computeTreeTotals(this.tree, this.rules)
+    const unchangedTotals = this.#unchangedStats.totals
     return {
-      znodes: heldTotals.znodes + untouchedTotals.znodes,
-      dataBytes: heldTotals.dataBytes + untouchedTotals.dataBytes,
-      ephemerals: heldTotals.ephemerals + untouchedTotals.ephemerals,
+      znodes: changedTotals.znodes + unchangedTotals.znodes,
+      dataBytes: changedTotals.dataBytes + unchangedTotals.dataBytes,
+      ephemerals: changedTotals.ephemerals + unchangedTotals.ephemerals,
     }
   }
 
   /** The number of znodes in the snapshot. */
   get places(): number {
-    return this.#base.znodes
+    return this.#baseSnapshot.znodes
   }
 
   /** Returns the paths at which to split the tree into ranges of about `rangeBytes` bytes. */
@@ -118,7 +118,7 @@ export class DataTree {
 
   /** Returns the number of children of a znode that the logs don't change. */
   childrenAt(snapshotIndex: number): number {
-    return this.#children[snapshotIndex] ?? 0
+    return this.#childCounts[snapshotIndex] ?? 0
   }
 
   /**
@@ -129,9 +129,9 @@ export class DataTree {
     let lastDigest: Transaction['digest'] = null
     await this.buildUnproven(changedPaths, applyToTree =>
       readTransactionLogsUntilGap({
-        base: this.#base.zxid,
+        base: this.#baseSnapshot.zxid,
         logs,
-        open: this.#files.open,
+        open: this.#dataFiles.open,
         upTo: lastZxid,
         onTransaction: transaction => {
           applyToTree(transaction)
@@ -162,18 +162,18 @@ export class DataTree {
       for (const [index, znode] of batch.entries()) {
         const snapshotIndex = firstIndex + index
         const { bytes, pathStart, pathEnd } = znode
-        if (changedPaths.paths.has(hashPath(bytes, pathStart, pathEnd)) || isQuotaPath(znode.path)) {
+        if (changedPaths.pathHashes.has(hashPath(bytes, pathStart, pathEnd)) || isQuotaPath(znode.path)) {
           const handle = znodes.addFound(znode, acls)
           if (znode.isOwned) indexEphemeralOwner(this.tree, handle)
           indexByHandle[handle] = snapshotIndex
           this.#isInTree[snapshotIndex] = 1
         } else this.#unchangedStats.add(znode, acls)
-        const parentIndex = ancestorTracker.depthFirst ? ancestorTracker.parentOf(znode, snapshotIndex) : undefined
-        if (parentIndex !== undefined) this.#children[parentIndex] = this.childrenAt(parentIndex) + 1
+        const parentIndex = ancestorTracker.isDepthFirst ? ancestorTracker.parentOf(znode, snapshotIndex) : undefined
+        if (parentIndex !== undefined) this.#childCounts[parentIndex] = this.childrenAt(parentIndex) + 1
       }
     }
-    changedPaths.paths.clear() // From here on, #held has this information.
-    if (!ancestorTracker.depthFirst) await this.#countByName()
+    changedPaths.pathHashes.clear() // From here on, #held has this information.
+    if (!ancestorTracker.isDepthFirst) await this.#countByName()
     for (const handle of znodes.handles()) znodes.addChildren(handle, this.childrenAt(indexByHandle[handle] ?? 0))
   }
 
@@ -200,18 +200,18 @@ export class DataTree {
       )
     if (loggedDigest && isSupportedDigestVersion(loggedDigest.version) && this.rules === '3.6')
       assertTreeDigest(loggedDigest.tree, zxid, computeTreeDigest(this.tree), this.#unchangedStats.digest)
-    const unknown = this.#unchangedStats.withoutAcl ?? znodes.withoutAcl
-    if (unknown !== undefined) throw new DamagedFileError(0, `an ACL for ${unknown}`, 'an id without entries')
+    const aclLessPath = this.#unchangedStats.keyWithoutAcl ?? znodes.withoutAcl
+    if (aclLessPath !== undefined) throw new DamagedFileError(0, `an ACL for ${aclLessPath}`, 'an id without entries')
   }
 
   /** Reads all znodes in the snapshot's order, and its sessions into `timeoutBySession`. */
   async *snapshot(timeoutBySession?: Map<bigint, number>): AsyncGenerator<ZnodeBatch> {
-    const { snapshot, znodes } = this.#base
+    const { snapshot, znodes } = this.#baseSnapshot
     if (!snapshot) return
     let acls: AclTable = new Map()
     let nextIndex = 0
     for await (const part of decodeSnapshot(
-      decompressSnapshot(this.#files.open(snapshot.file), snapshot.compression),
+      decompressSnapshot(this.#dataFiles.open(snapshot.file), snapshot.compression),
     )) {
       if (part.kind === 'sessions') for (const { id, timeoutMs } of part.sessions) timeoutBySession?.set(id, timeoutMs)
       else if (part.kind === 'acls') acls = part.acls
@@ -246,7 +246,7 @@ export class DataTree {
 
   /** Counts children by path name, for snapshots that are not in depth-first order. */
   async #countByName(): Promise<void> {
-    this.#children.fill(0)
+    this.#childCounts.fill(0)
     const childCounts = new Map<string, number>()
     for await (const { znodes } of this.snapshot()) {
       for (const { key } of znodes)
@@ -254,7 +254,7 @@ export class DataTree {
     }
     for await (const { firstIndex, znodes } of this.snapshot()) {
       for (const [index, { key }] of znodes.entries()) {
-        this.#children[firstIndex + index] = childCounts.get(key) ?? 0
+        this.#childCounts[firstIndex + index] = childCounts.get(key) ?? 0
         childCounts.delete(key)
         if (key !== '' && childCounts.has(getParentKey(key))) {
           throw new DamagedFileError(0, 'every znode behind its parent', `${key} without one`)

@@ -12,7 +12,7 @@ import { createInitialZookeeperTree, type ZnodeTree } from './tree.ts'
 import { type LargestZnode, LargestZnodeTracker } from './znode-sizes.ts'
 
 export interface ZookeeperArchiveSummary {
-  readonly snapshotZxid: bigint
+  readonly snapshotStartZxid: bigint
   readonly znodesInSnapshot: number
   /**
    * The number of znodes after replaying the logs. Set only if the snapshot is that of a new server, so that all znodes
@@ -21,16 +21,16 @@ export interface ZookeeperArchiveSummary {
   readonly znodesInLogs: number | undefined
   /** Like `znodesInLogs`, but counted at `fuzzEnd`. */
   readonly znodesAtFuzzEnd: number | undefined
-  readonly largest: LargestZnode
+  readonly largestZnode: LargestZnode
   /** The first transaction after the snapshot. `lastZxid` is the last one that is reached without a gap. */
   readonly firstZxid: bigint | undefined
   readonly lastZxid: bigint
-  readonly records: number
+  readonly transactionCount: number
   /** The zxid whose exact state the archive reproduces. Undefined if there is none, and then `notes` say why. */
   readonly exactAt: bigint | undefined
   /** True if transactions are known to be missing after `lastZxid`. */
   readonly hasGap: boolean
-  readonly digest: DigestVerdict
+  readonly digestVerdict: DigestVerdict
   readonly notes: readonly DamageNote[]
 }
 
@@ -47,7 +47,7 @@ export interface DecodeArchiveOptions {
  * @throws Error if the tar is not complete, or has no snapshot before its logs
  */
 export async function decodeZookeeperArchive(
-  archive: AsyncIterable<Uint8Array>,
+  tarStream: AsyncIterable<Uint8Array>,
   { fuzzEnd }: DecodeArchiveOptions,
 ): Promise<ZookeeperArchiveSummary> {
   const notes: DamageNote[] = []
@@ -56,7 +56,7 @@ export async function decodeZookeeperArchive(
   let digestTracker: DigestTracker | undefined
   let treeFromLogs: ZnodeTree | undefined
   let znodesAtFuzzEnd: number | undefined
-  for await (const entry of readTarEntries(archive)) {
+  for await (const entry of readTarEntries(tarStream)) {
     const file = entry.header.name
     const entryChunks = drainedAtTheEnd(entry)
     const { snapshots, logs } = entry.header.type === 'file' ? parseDataFileNames([file]) : { snapshots: [], logs: [] }
@@ -67,22 +67,22 @@ export async function decodeZookeeperArchive(
       snapshot = { file, zxid: snapshotFile.zxid, znodes: 0, sizes: new LargestZnodeTracker(), latest: 0n }
       try {
         const checkResult = await checkSnapshot(decompressSnapshot(entryChunks, snapshotFile.compression))
-        const { seal, latestSeen, sizes } = checkResult
+        const { seal, maxStatZxid, largestZnodes } = checkResult
         const digestZxid = seal.digestZxid ?? 0n
-        snapshot = { ...snapshot, znodes: seal.znodes, sizes, latest: maxZxid(digestZxid, latestSeen) }
-        const settledAfter = estimateSnapshotEndTime(entry.header.mtime?.getTime(), checkResult)
+        snapshot = { ...snapshot, znodes: seal.znodes, sizes: largestZnodes, latest: maxZxid(digestZxid, maxStatZxid) }
+        const settledAfterMs = estimateSnapshotEndTime(entry.header.mtime?.getTime(), checkResult)
         const tree = snapshotFile.zxid === 0n && snapshot.latest === 0n ? createInitialZookeeperTree('3.4') : undefined
         treeFromLogs = tree
-        const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, tree: seal.treeDigest }
+        const snapshotDigest = seal.treeDigest === undefined ? undefined : { zxid: digestZxid, digest: seal.treeDigest }
         digestTracker = new DigestTracker(
-          snapshotDigest ?? (latestSeen === 0n ? getEmptyTreeDigest(snapshotFile.zxid) : undefined),
+          snapshotDigest ?? (maxStatZxid === 0n ? getEmptyTreeDigest(snapshotFile.zxid) : undefined),
         )
         logReader = new LogChainReader({
           base: snapshotFile.zxid,
-          settledAfter,
+          settledAfter: settledAfterMs,
           onRecord: transaction => digestTracker?.see(transaction),
           onTransaction(transaction) {
-            sizes.apply(transaction.change)
+            largestZnodes.apply(transaction.change)
             if (tree) applyTransaction(tree, transaction, '3.4')
             if (fuzzEnd !== 'at rest' && transaction.zxid <= fuzzEnd) znodesAtFuzzEnd = tree?.znodes.size
           },
@@ -110,23 +110,23 @@ export async function decodeZookeeperArchive(
   }
   // Unless padding shows that the log ends here, unreadable transactions may be partly in the
   // snapshot.
-  const isOpenEnded = fuzzEnd === 'at rest' && chainResult?.end === 'open' && !chainResult.isSettled
+  const isOpenEnded = fuzzEnd === 'at rest' && chainResult?.end === 'open' && !chainResult.isPastSnapshotWrite
   if (isOpenEnded) {
-    const expected = 'to know which later transactions are partly in this snapshot'
-    notes.push({ file, offset: 0, expected, saw: `logs that break off behind ${formatHex(lastZxid)}` })
+    const expectedText = 'to know which later transactions are partly in this snapshot'
+    notes.push({ file, offset: 0, expected: expectedText, saw: `logs that break off behind ${formatHex(lastZxid)}` })
   }
   return {
-    snapshotZxid: zxid,
+    snapshotStartZxid: zxid,
     znodesInSnapshot: znodes,
     znodesInLogs: treeFromLogs?.znodes.size,
     znodesAtFuzzEnd,
-    largest: sizes.largest,
+    largestZnode: sizes.largest,
     firstZxid: chainResult?.firstZxid,
     lastZxid,
-    records: chainResult?.records ?? 0,
+    transactionCount: chainResult?.recordCount ?? 0,
     exactAt: chainResult && chainResult.end !== 'broken' && !isOpenEnded && lastZxid >= end ? lastZxid : undefined,
     hasGap: chainResult?.end === 'broken',
-    digest: digestTracker?.verdict ?? 'none',
+    digestVerdict: digestTracker?.verdict ?? 'none',
     notes,
   }
 }
@@ -137,15 +137,15 @@ export async function decodeZookeeperArchive(
  */
 async function* drainedAtTheEnd(tarEntry: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
   const chunkIterator = tarEntry[Symbol.asyncIterator]()
-  let isDone = false
+  let isDrained = false
   try {
     for (;;) {
       const readResult = await chunkIterator.next()
-      isDone = readResult.done === true
+      isDrained = readResult.done === true
       if (readResult.done) return
       if (readResult.value instanceof Uint8Array) yield readResult.value
     }
   } finally {
-    while (!isDone) isDone = (await chunkIterator.next()).done === true
+    while (!isDrained) isDrained = (await chunkIterator.next()).done === true
   }
 }

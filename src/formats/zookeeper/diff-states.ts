@@ -34,21 +34,21 @@ export async function* diffDataTrees(
   newTree: DataTree,
   isWanted: (znodeKey: string) => boolean = () => true,
 ): AsyncGenerator<ZnodeDifference> {
-  const { has, bytes } = await findZnodesWithDifferentHashes(oldTree, newTree, isWanted)
+  const { isDifferent, totalBytes } = await findZnodesWithDifferentHashes(oldTree, newTree, isWanted)
   // A small set of differences is loaded at once, and a large one in ranges.
-  const maxHeldBytes = bytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes
-  const oldZnodes = iterateZnodesByPath(oldTree, has, maxHeldBytes)
-  const newZnodes = iterateZnodesByPath(newTree, has, maxHeldBytes)
+  const maxHeldBytes = totalBytes < smallDiffBytes ? Number.POSITIVE_INFINITY : rangeBytes
+  const oldZnodes = iterateZnodesByPath(oldTree, isDifferent, maxHeldBytes)
+  const newZnodes = iterateZnodesByPath(newTree, isDifferent, maxHeldBytes)
   const buildDifference = (
     path: string,
     oldZnode: Znode | undefined,
     newZnode: Znode | undefined,
-    change: ZnodeDifference['change'],
+    changeKind: ZnodeDifference['change'],
   ): ZnodeDifference => {
     const [oldSummary, newSummary] = [short(oldZnode, oldTree.rules), short(newZnode, newTree.rules)]
     return {
       path,
-      change,
+      change: changeKind,
       ephemeral: (oldSummary?.isEphemeral || newSummary?.isEphemeral) ?? false,
       before: oldSummary,
       after: newSummary,
@@ -72,8 +72,8 @@ export async function* diffDataTrees(
   }
 }
 
-async function next(znodes: AsyncGenerator<ZnodeWithPath>): Promise<ZnodeWithPath | undefined> {
-  const { value, done } = await znodes.next()
+async function next(znodeIterator: AsyncGenerator<ZnodeWithPath>): Promise<ZnodeWithPath | undefined> {
+  const { value, done } = await znodeIterator.next()
   return done ? undefined : value
 }
 
@@ -103,7 +103,7 @@ export const znodeStatFields = [
 ] as const
 
 const sameStat = (oldZnode: Znode, newZnode: Znode): boolean =>
-  znodeStatFields.every(field => oldZnode[field] === newZnode[field])
+  znodeStatFields.every(statField => oldZnode[statField] === newZnode[statField])
 
 const short = (znode: Znode | undefined, replayRules: ReplayRulesVersion): ZnodeSummaryFields | undefined =>
   znode && {

@@ -8,16 +8,16 @@ import { computeTreeDigest, isSupportedDigestVersion } from './tree-digest.ts'
 
 export interface TreeDigestAtZxid {
   readonly zxid: bigint
-  readonly tree: bigint
+  readonly digest: bigint
 }
 
 export const getEmptyTreeDigest = (zxid: bigint): TreeDigestAtZxid => ({
   zxid,
-  tree: computeTreeDigest(createInitialZookeeperTree('3.6')).sums[0] ?? 0n,
+  digest: computeTreeDigest(createInitialZookeeperTree('3.6')).sums[0] ?? 0n,
 })
 
 export const getDigestAfterTransaction = ({ zxid, digest }: Transaction): TreeDigestAtZxid | undefined =>
-  digest && isSupportedDigestVersion(digest.version) ? { zxid, tree: digest.tree } : undefined
+  digest && isSupportedDigestVersion(digest.version) ? { zxid, digest: digest.tree } : undefined
 
 /** True if the transaction shows that the leader had the same tree. Undefined if it shows nothing either way. */
 export function matchesLeaderDigest(ownDigest: TreeDigestAtZxid, transaction: Transaction): boolean | undefined {
@@ -27,7 +27,7 @@ export function matchesLeaderDigest(ownDigest: TreeDigestAtZxid, transaction: Tr
     zxid === ownDigest.zxid || (keepsTree && isNextZxid(ownDigest.zxid, zxid))
       ? getDigestAfterTransaction(transaction)
       : undefined
-  return leaderDigest && leaderDigest.tree === ownDigest.tree
+  return leaderDigest && leaderDigest.digest === ownDigest.digest
 }
 
 /**
@@ -56,7 +56,7 @@ export class DigestTracker {
     if (this.verdict === 'matches' && zxid !== ownDigest.zxid + 1n) this.verdict = 'unknown'
     // The record of a failed request has no digest.
     if (change.kind === 'error' && !digest && (zxid === ownDigest.zxid || isNextZxid(ownDigest.zxid, zxid))) {
-      this.#ownDigest = { zxid, tree: ownDigest.tree }
+      this.#ownDigest = { zxid, digest: ownDigest.digest }
       return
     }
     const isSame = this.verdict === 'matches' || matchesLeaderDigest(ownDigest, transaction)

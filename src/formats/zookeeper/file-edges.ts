@@ -53,12 +53,12 @@ const DIGEST_SECTION_BYTES = 33
 const ZXID_SECTION_BYTES = 21
 
 function parseSnapshotEnd(snapshotTail: Buffer = Buffer.alloc(0)): TreeDigestAtZxid | undefined {
-  for (const trailerLength of [0, ZXID_SECTION_BYTES]) {
-    const offset = snapshotTail.length - trailerLength - DIGEST_SECTION_BYTES
+  for (const zxidSectionBytes of [0, ZXID_SECTION_BYTES]) {
+    const offset = snapshotTail.length - zxidSectionBytes - DIGEST_SECTION_BYTES
     if (offset < SEAL_END.length || !snapshotTail.subarray(offset - SEAL_END.length, offset).equals(SEAL_END)) continue
     const zxid = snapshotTail.readBigUInt64BE(offset)
     if (zxid > 0n && isSupportedDigestVersion(snapshotTail.readInt32BE(offset + 8)))
-      return { zxid, tree: snapshotTail.readBigUInt64BE(offset + 12) }
+      return { zxid, digest: snapshotTail.readBigUInt64BE(offset + 12) }
   }
   return undefined
 }

@@ -13,15 +13,15 @@ export interface TransactionLogContinuity {
   /** The first transaction after the base snapshot. */
   readonly firstZxid: bigint | undefined
   /** The number of records after the base snapshot. */
-  readonly records: number
+  readonly recordCount: number
   /**
    * How the logs end. `clean`: padding proves that nothing is lost after `lastZxid`. `open`: the newest log ends like a
    * copy of a live one or was not read to its end, or no log reaches the base. `broken`: something is missing.
    */
   readonly end: 'clean' | 'open' | 'broken'
-  readonly since35: boolean
+  readonly needsZk35: boolean
   /** True if the logs reach a transaction that is too late to be partly in the snapshot, going by `settledAfter`. */
-  readonly isSettled: boolean
+  readonly isPastSnapshotWrite: boolean
   readonly notes: readonly DamageNote[]
 }
 
@@ -41,7 +41,7 @@ export interface ReadLogsUntilGapOptions {
 export async function readTransactionLogsUntilGap(options: ReadLogsUntilGapOptions): Promise<TransactionLogContinuity> {
   const logReader = new LogChainReader(options)
   for (const logFile of options.logs) {
-    if (logReader.hasGap || logReader.isFinished) break
+    if (logReader.hasGap || logReader.hasReachedUpTo) break
     await logReader.read(logFile, options.open(logFile.file))
   }
   return logReader.result()
@@ -49,36 +49,36 @@ export async function readTransactionLogsUntilGap(options: ReadLogsUntilGapOptio
 
 /** Checks that logs continue each other. Pass it one log at a time, in ascending order. */
 export class LogChainReader {
-  readonly #base: bigint
-  readonly #upTo: bigint | undefined
-  readonly #settledAfter: number
+  readonly #baseZxid: bigint
+  readonly #upToZxid: bigint | undefined
+  readonly #settledAfterMs: number
   readonly #onTransaction: ((transaction: Transaction) => void) | undefined
   readonly #onRecord: ReadLogsUntilGapOptions['onRecord']
-  readonly #notes: DamageNote[] = []
+  readonly #damageNotes: DamageNote[] = []
   readonly #recent = new RecentTransactions()
   #lastZxid: bigint
-  #seenZxid: bigint | undefined
+  #lastReadZxid: bigint | undefined
   #firstZxid: bigint | undefined
-  #records = 0
-  #since35 = false
-  #isSettled = false
-  #end: LogEnd['kind'] | undefined
+  #recordCount = 0
+  #isZk35Plus = false
+  #isPastSnapshot = false
+  #lastLogEndKind: LogEnd['kind'] | undefined
   hasGap = false
-  isFinished = false
+  hasReachedUpTo = false
 
   constructor({ base, upTo, settledAfter, onTransaction, onRecord }: Omit<ReadLogsUntilGapOptions, 'logs' | 'open'>) {
-    this.#base = base
+    this.#baseZxid = base
     this.#lastZxid = base
-    this.#upTo = upTo
-    this.#settledAfter = settledAfter ?? Number.POSITIVE_INFINITY
+    this.#upToZxid = upTo
+    this.#settledAfterMs = settledAfter ?? Number.POSITIVE_INFINITY
     this.#onTransaction = onTransaction
     this.#onRecord = onRecord
   }
 
   async read(logFile: LogFileInfo, logChunks: AsyncIterable<Uint8Array>): Promise<void> {
     // The first log may begin before the base; every later one must continue the one before.
-    const startsInBase = this.#seenZxid === undefined && logFile.zxid <= this.#base
-    const reachedZxid = this.#seenZxid ?? this.#base
+    const startsInBase = this.#lastReadZxid === undefined && logFile.zxid <= this.#baseZxid
+    const reachedZxid = this.#lastReadZxid ?? this.#baseZxid
     if (!startsInBase && !isNextZxid(reachedZxid, logFile.zxid) && !this.#recent.has(logFile.zxid)) {
       this.#break(
         logFile.file,
@@ -91,70 +91,70 @@ export class LogChainReader {
     let isFirstOfFile = true
     for await (const logPart of decodeTransactionLog(logChunks)) {
       if (logPart.kind === 'end') {
-        this.#noteEnd(logFile.file, logPart.end)
+        this.#noteEnd(logFile.file, logPart.logEnd)
         return
       }
       for (const record of logPart.records) {
         this.#take(logFile, record, isFirstOfFile)
-        if (this.hasGap || this.isFinished) return
+        if (this.hasGap || this.hasReachedUpTo) return
         isFirstOfFile = false
       }
     }
   }
 
   result(): TransactionLogContinuity {
-    const reachesBase = this.#seenZxid !== undefined && this.#seenZxid >= this.#base
-    const isNeverWritten = this.#base === 0n && this.#end === undefined
-    const isClean = isNeverWritten || (this.#end === 'padding' && reachesBase)
+    const reachesBaseZxid = this.#lastReadZxid !== undefined && this.#lastReadZxid >= this.#baseZxid
+    const isNeverWritten = this.#baseZxid === 0n && this.#lastLogEndKind === undefined
+    const endsCleanly = isNeverWritten || (this.#lastLogEndKind === 'padding' && reachesBaseZxid)
     return {
       lastZxid: this.#lastZxid,
       firstZxid: this.#firstZxid,
-      records: this.#records,
-      end: this.hasGap ? 'broken' : isClean ? 'clean' : 'open',
-      since35: this.#since35,
-      isSettled: this.#isSettled,
-      notes: this.#notes,
+      recordCount: this.#recordCount,
+      end: this.hasGap ? 'broken' : endsCleanly ? 'clean' : 'open',
+      needsZk35: this.#isZk35Plus,
+      isPastSnapshotWrite: this.#isPastSnapshot,
+      notes: this.#damageNotes,
     }
   }
 
   #take(logFile: LogFileInfo, { offset, transaction }: LogRecord, isFirstOfFile: boolean): void {
     const { zxid } = transaction
-    const reachedZxid = isFirstOfFile ? undefined : this.#seenZxid
+    const reachedZxid = isFirstOfFile ? undefined : this.#lastReadZxid
     if (isFirstOfFile && zxid !== logFile.zxid) {
       this.#break(logFile.file, offset, `${formatHex(logFile.zxid)}, as its name says`, formatHex(zxid))
       return
     }
-    const isOld = this.#seenZxid !== undefined && zxid <= this.#seenZxid
+    const isOld = this.#lastReadZxid !== undefined && zxid <= this.#lastReadZxid
     if (isOld && this.#recent.holds(transaction)) return // This duplicate was already applied when it first appeared.
-    if ((reachedZxid !== undefined || isOld) && !isNextZxid(this.#seenZxid ?? zxid, zxid)) {
-      this.#break(logFile.file, offset, `transaction ${formatHex((this.#seenZxid ?? 0n) + 1n)}`, formatHex(zxid))
+    if ((reachedZxid !== undefined || isOld) && !isNextZxid(this.#lastReadZxid ?? zxid, zxid)) {
+      this.#break(logFile.file, offset, `transaction ${formatHex((this.#lastReadZxid ?? 0n) + 1n)}`, formatHex(zxid))
       return
     }
-    if (this.#upTo !== undefined && zxid > this.#upTo) {
-      this.isFinished = true
+    if (this.#upToZxid !== undefined && zxid > this.#upToZxid) {
+      this.hasReachedUpTo = true
       return
     }
-    this.#seenZxid = zxid
+    this.#lastReadZxid = zxid
     this.#recent.add(transaction)
-    this.#since35 ||= transaction.since35
+    this.#isZk35Plus ||= transaction.isZk35Plus
     this.#onRecord?.(transaction)
-    if (zxid <= this.#base) return
+    if (zxid <= this.#baseZxid) return
     this.#firstZxid ??= zxid
     this.#lastZxid = zxid
-    this.#records++
-    this.#isSettled ||= transaction.time > this.#settledAfter
+    this.#recordCount++
+    this.#isPastSnapshot ||= transaction.time > this.#settledAfterMs
     this.#onTransaction?.(transaction)
   }
 
   #noteEnd(file: string, logEnd: LogEnd): void {
-    this.#end = logEnd.kind
+    this.#lastLogEndKind = logEnd.kind
     if (logEnd.kind === 'padding' || logEnd.kind === 'bare-end') return
-    this.#notes.push({ file, offset: logEnd.offset, expected: logEnd.expected, saw: logEnd.saw })
+    this.#damageNotes.push({ file, offset: logEnd.offset, expected: logEnd.expected, saw: logEnd.saw })
     if (logEnd.kind === 'damaged') this.hasGap = true
   }
 
-  #break(file: string, offset: number, expected: string, saw: string): void {
-    this.#notes.push({ file, offset, expected, saw })
+  #break(file: string, offset: number, expected: string, observed: string): void {
+    this.#damageNotes.push({ file, offset, expected, saw: observed })
     this.hasGap = true
   }
 }

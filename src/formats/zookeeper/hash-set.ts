@@ -5,12 +5,12 @@ const SMALLEST = 1024
 export class HashSet {
   /** Open addressing, at most half full. 0 marks a free slot, so the hash 0 is stored as 1. */
   #slots = new Uint32Array(SMALLEST)
-  #size = 0
+  #hashCount = 0
 
   add(hash: number): void {
-    if (this.#size * 2 >= this.#slots.length) this.#grow()
+    if (this.#hashCount * 2 >= this.#slots.length) this.#grow()
     const slot = this.#slotOf(hash || 1)
-    if (this.#slots[slot] === 0) this.#size++
+    if (this.#slots[slot] === 0) this.#hashCount++
     this.#slots[slot] = hash || 1
   }
 
@@ -21,15 +21,15 @@ export class HashSet {
   /** Empties the set and frees its memory. */
   clear(): void {
     this.#slots = new Uint32Array(SMALLEST)
-    this.#size = 0
+    this.#hashCount = 0
   }
 
   /** The slot of the hash, or the free one where it belongs. */
   #slotOf(hash: number): number {
     const slots = this.#slots
-    const mask = slots.length - 1
-    let slot = hash & mask
-    while (slots[slot] !== 0 && slots[slot] !== hash) slot = (slot + 1) & mask
+    const slotMask = slots.length - 1
+    let slot = hash & slotMask
+    while (slots[slot] !== 0 && slots[slot] !== hash) slot = (slot + 1) & slotMask
     return slot
   }
 

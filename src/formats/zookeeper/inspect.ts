@@ -45,38 +45,38 @@ const MAX_CLOCK_SKEW_MS = 10_000
  */
 export function estimateSnapshotEndTime(
   fileMtimeMs: number | undefined,
-  { latestSeen, latestTime }: Pick<VerifiedSnapshot, 'latestSeen' | 'latestTime'>,
+  { maxStatZxid, latestMtimeMs }: Pick<VerifiedSnapshot, 'maxStatZxid' | 'latestMtimeMs'>,
 ): number | undefined {
-  if (latestSeen === 0n) return 0 // The snapshot is the empty tree of a new server.
-  const isPlausible = fileMtimeMs !== undefined && latestTime > 0 && fileMtimeMs > latestTime - MAX_CLOCK_SKEW_MS
+  if (maxStatZxid === 0n) return 0 // The snapshot is the empty tree of a new server.
+  const isPlausible = fileMtimeMs !== undefined && latestMtimeMs > 0 && fileMtimeMs > latestMtimeMs - MAX_CLOCK_SKEW_MS
   return isPlausible ? fileMtimeMs + MAX_CLOCK_SKEW_MS : undefined
 }
 
 /** Builds the state from the newest snapshot that gives a verifiable one. Throws only if the files can't be read. */
 export async function rebuildAndVerifyZookeeperTree(
-  files: ZookeeperDataFiles,
+  dataFiles: ZookeeperDataFiles,
   options: RebuildTreeOptions = {},
 ): Promise<ZookeeperInspection> {
-  const { snapshots, logs } = parseDataFileNames(files.names)
-  const refused = (reason: string, notes: readonly DamageNote[]): UnverifiableStateReport => ({
+  const { snapshots, logs } = parseDataFileNames(dataFiles.names)
+  const refuse = (reason: string, notes: readonly DamageNote[]): UnverifiableStateReport => ({
     claim: 'none',
     reason,
     notes,
   })
-  if (snapshots.length + logs.length === 0) return refused('there is no snapshot.<zxid> and no log.<zxid> in it', [])
+  if (snapshots.length + logs.length === 0) return refuse('there is no snapshot.<zxid> and no log.<zxid> in it', [])
   const sameZxidFiles = sameName(snapshots) ?? sameName(logs)
-  if (sameZxidFiles) return refused(`${sameZxidFiles.join(' and ')} have the same zxid: give one server's folder`, [])
+  if (sameZxidFiles) return refuse(`${sameZxidFiles.join(' and ')} have the same zxid: give one server's folder`, [])
 
-  const notes: DamageNote[] = []
+  const damageNotes: DamageNote[] = []
   let noteKeys = new Set<string>()
   const addNotes = (newNotes: readonly DamageNote[]) => {
     for (const newNote of newNotes) {
       const noteKey = `${newNote.file} ${newNote.offset} ${newNote.expected}`
-      if (!noteKeys.has(noteKey)) notes.push(newNote)
+      if (!noteKeys.has(noteKey)) damageNotes.push(newNote)
       noteKeys = noteKeys.add(noteKey)
     }
   }
-  for await (const baseSnapshot of iterateIntactSnapshotsNewestFirst(files, snapshots, logs, options, addNotes)) {
+  for await (const baseSnapshot of iterateIntactSnapshotsNewestFirst(dataFiles, snapshots, logs, options, addNotes)) {
     const upTo = options.upTo
     if (upTo !== undefined && baseSnapshot.zxid > upTo) continue
     const neededLogs = selectTransactionLogsAfterZxid(logs, baseSnapshot.zxid)
@@ -84,9 +84,9 @@ export async function rebuildAndVerifyZookeeperTree(
     const chain = await readTransactionLogsUntilGap({
       base: baseSnapshot.zxid,
       logs: neededLogs,
-      open: files.open,
+      open: dataFiles.open,
       upTo,
-      settledAfter: baseSnapshot.settledAfter,
+      settledAfter: baseSnapshot.settledAfterMs,
       ...(baseSnapshot.snapshot ? { onTransaction: transaction => recordChangedPaths(changedPaths, transaction) } : {}),
     })
     addNotes(chain.notes)
@@ -95,10 +95,10 @@ export async function rebuildAndVerifyZookeeperTree(
       addNotes([doubtNote])
       continue
     }
-    const replayRules = options.rules ?? (baseSnapshot.since36 || chain.since35 ? '3.6' : '3.4')
-    const state = new DataTree(files, baseSnapshot, replayRules)
+    const replayRules = options.rules ?? (baseSnapshot.isZk36Plus || chain.needsZk35 ? '3.6' : '3.4')
+    const dataTree = new DataTree(dataFiles, baseSnapshot, replayRules)
     try {
-      await state.build(changedPaths, neededLogs, chain.lastZxid)
+      await dataTree.build(changedPaths, neededLogs, chain.lastZxid)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
       addNotes([error.in(baseSnapshot.snapshot?.file ?? 'the logs')])
@@ -119,20 +119,20 @@ export async function rebuildAndVerifyZookeeperTree(
       claim: chain.end === 'broken' || lost || (upTo !== undefined && chain.lastZxid < upTo) ? 'up-to-damage' : 'exact',
       zxid: chain.lastZxid,
       base: baseSnapshot.snapshot?.file,
-      transactions: chain.records,
+      transactions: chain.recordCount,
       firstTransaction: chain.firstZxid,
-      notes,
-      state,
+      notes: damageNotes,
+      state: dataTree,
     }
   }
-  return refused(explainFailure(notes, snapshots, logs), notes)
+  return refuse(explainFailure(damageNotes, snapshots, logs), damageNotes)
 }
 
 interface CheckedSnapshot extends VerifiedSnapshot {
   /** The last transaction that may be partly in the snapshot, which ZooKeeper records since 3.6. */
-  readonly recordedEnd: bigint | undefined
+  readonly recordedEndZxid: bigint | undefined
   /** The time (ms) after which no transaction is partly in the snapshot. Undefined if unknown. */
-  readonly settledAfter: number | undefined
+  readonly settledAfterMs: number | undefined
 }
 
 /**
@@ -140,22 +140,22 @@ interface CheckedSnapshot extends VerifiedSnapshot {
  * @throws DamagedFileError
  */
 export async function checkSnapshotFile(
-  files: ZookeeperDataFiles,
+  dataFiles: ZookeeperDataFiles,
   { file, zxid, compression }: SnapshotFileInfo,
 ): Promise<CheckedSnapshot> {
-  const checkResult = await checkSnapshot(decompressSnapshot(files.open(file), compression))
+  const checkResult = await checkSnapshot(decompressSnapshot(dataFiles.open(file), compression))
   const digestZxid = checkResult.seal.digestZxid ?? 0n
   return {
     ...checkResult,
     // Like the server, ignore a recorded zxid below the one in the file name. 0 means unknown.
-    recordedEnd: digestZxid > 0n && digestZxid >= zxid ? digestZxid : undefined,
-    settledAfter: estimateSnapshotEndTime(files.changedAt?.(file), checkResult),
+    recordedEndZxid: digestZxid > 0n && digestZxid >= zxid ? digestZxid : undefined,
+    settledAfterMs: estimateSnapshotEndTime(dataFiles.changedAt?.(file), checkResult),
   }
 }
 
 /** Yields the snapshots to build on, newest first. Damaged ones are reported to `addNotes` and skipped. */
 export async function* iterateIntactSnapshotsNewestFirst(
-  files: ZookeeperDataFiles,
+  dataFiles: ZookeeperDataFiles,
   snapshots: readonly SnapshotFileInfo[],
   logs: readonly LogFileInfo[],
   options: RebuildTreeOptions,
@@ -165,17 +165,17 @@ export async function* iterateIntactSnapshotsNewestFirst(
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
     let checkResult: CheckedSnapshot
     try {
-      checkResult = await checkSnapshotFile(files, snapshot)
+      checkResult = await checkSnapshotFile(dataFiles, snapshot)
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error
       addNotes([error.in(snapshot.file)])
       continue
     }
-    const { seal, recordedEnd, ...rest } = checkResult
+    const { seal, recordedEndZxid, ...rest } = checkResult
     // A server writes one snapshot at a time, so this one was complete when the next began.
-    const fuzzEnd = (isNewest ? options.fuzzEnd : undefined) ?? recordedEnd ?? snapshots[index + 1]?.zxid
+    const fuzzEnd = (isNewest ? options.fuzzEnd : undefined) ?? recordedEndZxid ?? snapshots[index + 1]?.zxid
     isNewest = false
-    yield { ...rest, snapshot, zxid: snapshot.zxid, znodes: seal.znodes, fuzzEnd, since36: seal.digestZxid !== null }
+    yield { ...rest, snapshot, zxid: snapshot.zxid, znodes: seal.znodes, fuzzEnd, isZk36Plus: seal.digestZxid !== null }
   }
   // The first transaction is 0x100000001 in an ensemble, 0x1 on a single server. Before it the tree
   // is empty.
@@ -185,10 +185,10 @@ export async function* iterateIntactSnapshotsNewestFirst(
       snapshot: undefined,
       zxid: firstZxid - 1n,
       znodes: 0,
-      latestSeen: 0n,
+      maxStatZxid: 0n,
       fuzzEnd: firstZxid - 1n,
-      settledAfter: undefined,
-      since36: false,
+      settledAfterMs: undefined,
+      isZk36Plus: false,
     }
   }
   return undefined
@@ -198,12 +198,12 @@ export async function* iterateIntactSnapshotsNewestFirst(
 function findReasonForDoubt(baseSnapshot: BaseSnapshot, logChain: TransactionLogContinuity): DamageNote | undefined {
   const file = baseSnapshot.snapshot?.file ?? 'the logs'
   const reached = `logs up to ${formatHex(logChain.lastZxid)}`
-  if (!baseSnapshot.snapshot && logChain.records === 0)
+  if (!baseSnapshot.snapshot && logChain.recordCount === 0)
     return { file, offset: 0, expected: 'a snapshot, or the first transaction', saw: 'neither' }
-  const end = maxZxid(baseSnapshot.fuzzEnd ?? 0n, baseSnapshot.latestSeen)
+  const end = maxZxid(baseSnapshot.fuzzEnd ?? 0n, baseSnapshot.maxStatZxid)
   if (logChain.lastZxid < end)
     return { file, offset: 0, expected: `logs up to ${formatHex(end)}, which is partly in this snapshot`, saw: reached }
-  if (baseSnapshot.fuzzEnd !== undefined || logChain.end === 'clean' || logChain.isSettled) return undefined
+  if (baseSnapshot.fuzzEnd !== undefined || logChain.end === 'clean' || logChain.isPastSnapshotWrite) return undefined
   return {
     file,
     offset: 0,

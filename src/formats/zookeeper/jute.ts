@@ -13,14 +13,14 @@ export class JuteReader {
   readonly bytes: Buffer
   readonly end: number
   pos: number
-  readonly #origin: number
+  readonly #fileOffset: number
 
   /** Reads `bytes[start, end)`; `fileOffset` is the file's offset of `bytes[0]`. */
   constructor(bytes: Buffer, start = 0, end = bytes.length, fileOffset = 0) {
     this.bytes = bytes
     this.pos = start
     this.end = end
-    this.#origin = fileOffset
+    this.#fileOffset = fileOffset
   }
 
   get left(): number {
@@ -28,7 +28,7 @@ export class JuteReader {
   }
 
   get offset(): number {
-    return this.#origin + this.pos
+    return this.#fileOffset + this.pos
   }
 
   int(): number {
@@ -80,7 +80,7 @@ export class JuteReader {
   /** Returns a reader for the content of the next buffer field. */
   within(): JuteReader {
     const contentStart = this.#counted()
-    return new JuteReader(this.bytes, contentStart === -1 ? this.pos : contentStart, this.pos, this.#origin)
+    return new JuteReader(this.bytes, contentStart === -1 ? this.pos : contentStart, this.pos, this.#fileOffset)
   }
 
   /** Reads a vector. Returns null if its count is -1. */

@@ -20,21 +20,21 @@ export async function loadTreeLikeServer(files: ZookeeperDataFiles, zxid: bigint
   const { snapshots, logs } = parseDataFileNames(files.names)
   const { value: baseSnapshot } = await iterateIntactSnapshotsNewestFirst(files, snapshots, logs, {}, () => {}).next()
   if (!baseSnapshot) return { why: 'its snapshot is damaged', isRace: false }
-  if (maxZxid(baseSnapshot.zxid, maxZxid(baseSnapshot.latestSeen, baseSnapshot.fuzzEnd ?? 0n)) > zxid)
+  if (maxZxid(baseSnapshot.zxid, maxZxid(baseSnapshot.maxStatZxid, baseSnapshot.fuzzEnd ?? 0n)) > zxid)
     return { why: `its snapshot is newer than ${formatHex(zxid)}`, isRace: true }
   const replayToTarget = (apply: (transaction: Transaction) => void) => replayLogs(files, baseSnapshot, zxid, apply)
   const changedPaths = createChangedPaths()
-  let isSince35 = baseSnapshot.since36
+  let isSince35 = baseSnapshot.isZk36Plus
   const last = await replayToTarget(transaction => {
     recordChangedPaths(changedPaths, transaction)
-    isSince35 ||= transaction.since35
+    isSince35 ||= transaction.isZk35Plus
   })
   // If a new leader has written nothing yet, its zxid is in no log.
   if (last !== zxid && (zxid & 0xffff_ffffn) !== 0n) return { why: `its logs end at ${formatHex(last)}`, isRace: true }
-  const state = new DataTree(files, baseSnapshot, isSince35 ? '3.6' : '3.4')
+  const dataTree = new DataTree(files, baseSnapshot, isSince35 ? '3.6' : '3.4')
   try {
-    await state.buildUnproven(changedPaths, replayToTarget)
-    return { state }
+    await dataTree.buildUnproven(changedPaths, replayToTarget)
+    return { state: dataTree }
   } catch (error) {
     if (error instanceof DamagedFileError) return { why: error.message, isRace: false }
     throw error

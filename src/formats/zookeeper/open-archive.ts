@@ -4,7 +4,7 @@ import { readTarEntries } from '../tar.ts'
 import type { ZookeeperDataFiles } from './data-files.ts'
 
 interface Seen {
-  readonly changedAt: number | undefined
+  readonly mtimeMs: number | undefined
   readonly sha256: string
 }
 
@@ -23,24 +23,24 @@ export async function openZookeeperArchive(openStream: () => AsyncIterable<unkno
     }
     const fileHash = createHash('sha256')
     for await (const chunk of tarEntry) if (chunk instanceof Uint8Array) fileHash.update(chunk)
-    fileInfoByName.set(name, { changedAt: mtime?.getTime(), sha256: fileHash.digest('hex') })
+    fileInfoByName.set(name, { mtimeMs: mtime?.getTime(), sha256: fileHash.digest('hex') })
   }
   return {
     names: [...fileInfoByName.keys()],
     open: name => verifyUnchanged(streamFileFromTar(openStream(), name), name, fileInfoByName.get(name)?.sha256),
-    changedAt: fileName => fileInfoByName.get(fileName)?.changedAt,
+    changedAt: fileName => fileInfoByName.get(fileName)?.mtimeMs,
   }
 }
 
-export async function* streamFileFromTar(tar: AsyncIterable<unknown>, name: string): AsyncGenerator<Uint8Array> {
+export async function* streamFileFromTar(tar: AsyncIterable<unknown>, fileName: string): AsyncGenerator<Uint8Array> {
   for await (const tarEntry of readTarEntries(tar)) {
-    if (tarEntry.header.name === name) {
+    if (tarEntry.header.name === fileName) {
       for await (const chunk of tarEntry) if (chunk instanceof Uint8Array) yield chunk
       return
     }
     tarEntry.resume()
   }
-  throw new Error(`${name} is no longer in the archive`)
+  throw new Error(`${fileName} is no longer in the archive`)
 }
 
 /** Checks the file's hash. A reader that stops early waits until the rest has been checked too. */

@@ -26,9 +26,9 @@ export async function openFolderOrArchive(path: string): Promise<ZookeeperDataFi
 /** Opens a local archive. It is read again for each file, without checksums, because nobody else changes it. */
 async function openTar(path: string): Promise<ZookeeperDataFiles> {
   const mtimeByName = new Map<string, number | undefined>()
-  for await (const entry of readTarEntries(plainTar(path))) {
-    if (entry.header.type === 'file') mtimeByName.set(entry.header.name, entry.header.mtime?.getTime())
-    entry.resume()
+  for await (const tarEntry of readTarEntries(plainTar(path))) {
+    if (tarEntry.header.type === 'file') mtimeByName.set(tarEntry.header.name, tarEntry.header.mtime?.getTime())
+    tarEntry.resume()
   }
   return {
     names: [...mtimeByName.keys()],
@@ -38,8 +38,8 @@ async function openTar(path: string): Promise<ZookeeperDataFiles> {
 }
 
 async function filesUnder(folder: string): Promise<string[]> {
-  const entries = await readdir(folder, { withFileTypes: true, recursive: true })
-  return entries.filter(entry => entry.isFile()).map(entry => relative(folder, join(entry.parentPath, entry.name)))
+  const dirEntries = await readdir(folder, { withFileTypes: true, recursive: true })
+  return dirEntries.filter(entry => entry.isFile()).map(entry => relative(folder, join(entry.parentPath, entry.name)))
 }
 
 function plainTar(archive: string): AsyncIterable<unknown> {

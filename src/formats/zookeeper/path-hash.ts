@@ -12,8 +12,8 @@ export function hashPath(bytes: Uint8Array, start: number, end: number): number 
   return finished(mixed(hash, tailWord))
 }
 
-const mixed = (hash: number, word: number): number => {
-  const product = Math.imul(hash ^ word, 0x9e3779b1)
+const mixed = (hash: number, inputWord: number): number => {
+  const product = Math.imul(hash ^ inputWord, 0x9e3779b1)
   return product ^ (product >>> 15)
 }
 

@@ -5,20 +5,20 @@ const SMALLEST = 1024
 export class PathIndex {
   /** Pairs of hash and number, at most two thirds full. The number 0 marks a free slot. */
   #slots = new Uint32Array(2 * SMALLEST)
-  #mask = SMALLEST - 1
-  #size = 0
+  #slotMask = SMALLEST - 1
+  #entryCount = 0
 
   get size(): number {
-    return this.#size
+    return this.#entryCount
   }
 
   /** Returns the first slot to probe. Continue with `next` until `number` returns 0. */
   first(hash: number): number {
-    return hash & this.#mask
+    return hash & this.#slotMask
   }
 
   next(slot: number): number {
-    return (slot + 1) & this.#mask
+    return (slot + 1) & this.#slotMask
   }
 
   number(slot: number): number {
@@ -31,9 +31,9 @@ export class PathIndex {
 
   /** Adds an entry. `handle` must not be in the table yet. */
   add(handle: number, hash: number): void {
-    if (this.#size * 3 >= (this.#mask + 1) * 2) this.#grow()
+    if (this.#entryCount * 3 >= (this.#slotMask + 1) * 2) this.#grow()
     this.#put(handle, hash)
-    this.#size++
+    this.#entryCount++
   }
 
   /**
@@ -44,13 +44,13 @@ export class PathIndex {
     while (this.number(gapSlot) !== handle) gapSlot = this.next(gapSlot)
     for (let slot = this.next(gapSlot); this.number(slot) !== 0; slot = this.next(slot)) {
       // An entry may move into the gap unless its probe sequence starts after the gap.
-      const probeDistance = (slot - this.first(this.hash(slot))) & this.#mask
-      if (probeDistance < ((slot - gapSlot) & this.#mask)) continue
+      const probeDistance = (slot - this.first(this.hash(slot))) & this.#slotMask
+      if (probeDistance < ((slot - gapSlot) & this.#slotMask)) continue
       this.#set(gapSlot, this.number(slot), this.hash(slot))
       gapSlot = slot
     }
     this.#set(gapSlot, 0, 0)
-    this.#size--
+    this.#entryCount--
   }
 
   #put(handle: number, hash: number): void {
@@ -67,10 +67,10 @@ export class PathIndex {
   #grow(): void {
     const oldSlots = this.#slots
     this.#slots = new Uint32Array(2 * oldSlots.length)
-    this.#mask = oldSlots.length - 1
-    for (let index = 0; index < oldSlots.length; index += 2) {
-      const handle = oldSlots[index + 1] ?? 0
-      if (handle !== 0) this.#put(handle, oldSlots[index] ?? 0)
+    this.#slotMask = oldSlots.length - 1
+    for (let pairOffset = 0; pairOffset < oldSlots.length; pairOffset += 2) {
+      const handle = oldSlots[pairOffset + 1] ?? 0
+      if (handle !== 0) this.#put(handle, oldSlots[pairOffset] ?? 0)
     }
   }
 }

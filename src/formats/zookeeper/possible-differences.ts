@@ -10,9 +10,9 @@ import type { Znode } from './tree.ts'
  * znodes per side, that is a chance of 1 in 10^26.
  */
 export interface ZnodesWithDifferentHashes {
-  readonly has: (key: string) => boolean
+  readonly isDifferent: (key: string) => boolean
   /** The total size of these znodes' data and paths. */
-  readonly bytes: number
+  readonly totalBytes: number
 }
 
 export async function findZnodesWithDifferentHashes(
@@ -21,10 +21,10 @@ export async function findZnodesWithDifferentHashes(
   wanted: (key: string) => boolean,
 ): Promise<ZnodesWithDifferentHashes> {
   const differingKeys = new Set<string>()
-  let bytes = 0
+  let totalBytes = 0
   const suspect = (key: string, { data }: Znode) => {
     differingKeys.add(key)
-    bytes += key.length + (data?.length ?? 0)
+    totalBytes += key.length + (data?.length ?? 0)
   }
   const hashZnode = fingerprints()
 
@@ -36,7 +36,7 @@ export async function findZnodesWithDifferentHashes(
     let number = 0 // A tree lists its znodes in the same order each time.
     for await (const [key, znode] of oldTree.znodes()) if (wanted(key) && !olds.isMatched(number++)) suspect(key, znode)
   }
-  return { has: key => differingKeys.has(key), bytes }
+  return { isDifferent: key => differingKeys.has(key), totalBytes }
 }
 
 const noEntries: readonly Acl[] = []
@@ -57,39 +57,39 @@ function fingerprints(): (key: string, znode: Znode) => Buffer {
 const fixedBytes = 4 * 8 + 2 * 8 + 7 * 4
 
 /** Writes the fixed-size fields, including the lengths of key and data, so that no two znodes give the same bytes. */
-function writeFixed(target: Buffer, znode: Znode, aclId: number, keyLength: number): number {
+function writeFixed(targetBuffer: Buffer, znode: Znode, aclId: number, keyLength: number): number {
   const { version, cversion, aversion, children } = znode
   let offset = 0
   for (const longValue of [znode.czxid, znode.mzxid, znode.pzxid, znode.ephemeralOwner])
-    offset = target.writeBigUInt64LE(longValue, offset)
-  for (const timeMs of [znode.ctime, znode.mtime]) offset = target.writeDoubleLE(timeMs, offset)
+    offset = targetBuffer.writeBigUInt64LE(longValue, offset)
+  for (const timeMs of [znode.ctime, znode.mtime]) offset = targetBuffer.writeDoubleLE(timeMs, offset)
   for (const intValue of [version, cversion, aversion, children, aclId, keyLength, znode.data?.length ?? -1])
-    offset = target.writeInt32LE(intValue, offset)
+    offset = targetBuffer.writeInt32LE(intValue, offset)
   return offset
 }
 
 /** A hash table of digests (open addressing), with a flag for those that the other side has too. */
 class Counterparts {
   readonly #slots: BigUint64Array
-  readonly #numbers: Uint32Array
+  readonly #indexBySlot: Uint32Array
   readonly #isMatched: Uint8Array
   readonly #mask: number
   #addedCount = 0
   unmatchedCount = 0
 
-  constructor(capacity: number) {
-    const slotCount = 2 ** Math.ceil(Math.log2(Math.max(2, capacity * 1.34)))
+  constructor(maxDigestCount: number) {
+    const slotCount = 2 ** Math.ceil(Math.log2(Math.max(2, maxDigestCount * 1.34)))
     this.#mask = slotCount - 1
     this.#slots = new BigUint64Array(2 * slotCount)
-    this.#numbers = new Uint32Array(slotCount)
-    this.#isMatched = new Uint8Array(capacity)
+    this.#indexBySlot = new Uint32Array(slotCount)
+    this.#isMatched = new Uint8Array(maxDigestCount)
   }
 
   add(digest: Buffer): void {
     const slot = this.#find(digest)
     this.#slots[2 * slot] = firstOf(digest)
     this.#slots[2 * slot + 1] = digest.readBigUInt64LE(8)
-    this.#numbers[slot] = this.#addedCount++
+    this.#indexBySlot[slot] = this.#addedCount++
     this.unmatchedCount++
   }
 
@@ -97,7 +97,7 @@ class Counterparts {
   match(digest: Buffer): boolean {
     const slot = this.#find(digest)
     if (this.#slots[2 * slot] === 0n) return false
-    this.#isMatched[this.#numbers[slot] ?? 0] = 1
+    this.#isMatched[this.#indexBySlot[slot] ?? 0] = 1
     this.unmatchedCount--
     return true
   }

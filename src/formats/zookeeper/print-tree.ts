@@ -18,18 +18,18 @@ export interface ZnodeTotals {
 
 export function computeTreeTotals({ znodes }: ZnodeTree, replayRules: ReplayRulesVersion): ZnodeTotals {
   let dataBytes = 0
-  let ephemerals = 0
+  let ephemeralCount = 0
   for (const handle of znodes.handles()) {
     dataBytes += znodes.dataBytes(handle)
-    if (getClientVisibleOwner(znodes.ephemeralOwner(handle), replayRules) !== 0n) ephemerals++
+    if (getClientVisibleOwner(znodes.ephemeralOwner(handle), replayRules) !== 0n) ephemeralCount++
   }
-  return { znodes: znodes.size, dataBytes, ephemerals }
+  return { znodes: znodes.size, dataBytes, ephemerals: ephemeralCount }
 }
 
 export function formatJsonHeaderLine(
   verifiedState: VerifiedStateAtZxid,
   totals: ZnodeTotals,
-  sessions: ZnodeTree['sessions'],
+  timeoutBySession: ZnodeTree['sessions'],
 ): string {
   const { claim, notes, zxid, base, transactions, firstTransaction } = verifiedState
   const { znodes, dataBytes, ephemerals } = totals
@@ -43,8 +43,8 @@ export function formatJsonHeaderLine(
     firstTxnReplayed: firstTransaction === undefined ? null : formatHex(firstTransaction),
     dataBytes,
     ephemerals,
-    sessions: [...sessions]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
+    sessions: [...timeoutBySession]
+      .sort(([sessionA], [sessionB]) => (sessionA < sessionB ? -1 : 1))
       .map(([sessionId, timeoutMs]) => ({ id: formatHex(sessionId), timeoutMs })),
   })
 }

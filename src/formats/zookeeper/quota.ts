@@ -12,7 +12,7 @@ const LIMITS = '/zookeeper_limits'
 const STATS = '/zookeeper_stats'
 
 export interface Quota {
-  readonly path: ByteString
+  readonly limitedPath: ByteString
   readonly hardLimit: Readonly<Record<'znodes' | 'bytes', number | undefined>>
   readonly usage: Readonly<Record<'znodes' | 'bytes', number>>
 }
@@ -21,10 +21,10 @@ export interface Quota {
 export function parseQuotas(textByPath: ReadonlyMap<ByteString, string>): readonly Quota[] {
   return [...textByPath].flatMap(([znodePath, limitsText]) => {
     if (!znodePath.endsWith(LIMITS)) return []
-    const path = znodePath.slice(quotasPath.length, -LIMITS.length)
-    const statsText = textByPath.get(`${quotasPath}${path}${STATS}`) ?? ''
+    const limitedPath = znodePath.slice(quotasPath.length, -LIMITS.length)
+    const statsText = textByPath.get(`${quotasPath}${limitedPath}${STATS}`) ?? ''
     return {
-      path,
+      limitedPath,
       hardLimit: { znodes: readNumber(limitsText, 'countHardLimit'), bytes: readNumber(limitsText, 'byteHardLimit') },
       usage: { znodes: readNumber(statsText, 'count') ?? 0, bytes: readNumber(statsText, 'bytes') ?? 0 },
     }
@@ -32,40 +32,40 @@ export function parseQuotas(textByPath: ReadonlyMap<ByteString, string>): readon
 }
 
 /** Returns undefined for -1, which means no limit (StatsTrack.java). */
-function readNumber(text: string, fieldName: string): number | undefined {
-  const digits = new RegExp(`(?:^|[,;])${fieldName}=(\\d+)`).exec(text)?.[1]
+function readNumber(quotaText: string, fieldName: string): number | undefined {
+  const digits = new RegExp(`(?:^|[,;])${fieldName}=(\\d+)`).exec(quotaText)?.[1]
   return digits === undefined ? undefined : Number(digits)
 }
 
 export function findPathsWithQuota(tree: ZnodeTree): string[] {
-  const paths: string[] = []
+  const limitedPaths: string[] = []
   for (const handle of tree.znodes.handles()) {
     if (!isQuotaPath(tree.znodes.path(handle))) continue
     const key = tree.znodes.key(handle)
     if (key.startsWith(`${quotasPath}/`) && key.endsWith(LIMITS))
-      paths.push(key.slice(quotasPath.length, -LIMITS.length))
+      limitedPaths.push(key.slice(quotasPath.length, -LIMITS.length))
   }
-  return paths
+  return limitedPaths
 }
 
 export const isQuotaPath = (path: ByteSpan): boolean => path.startsWith(QUOTA_BYTES)
 
 export class QuotaUsage {
-  readonly #key: string
-  readonly #limited: Buffer
-  #count = 0
-  #bytes = 0
+  readonly #limitedPath: string
+  readonly #pathBytes: Buffer
+  #znodeCount = 0
+  #dataBytes = 0
 
   constructor(limitedPath: string) {
-    this.#key = limitedPath
-    this.#limited = Buffer.from(limitedPath, 'latin1')
+    this.#limitedPath = limitedPath
+    this.#pathBytes = Buffer.from(limitedPath, 'latin1')
   }
 
   add(path: ByteSpan, dataBytes: number): void {
-    if (!path.startsWith(this.#limited)) return
-    if (path.length > this.#limited.length && path.bytes[path.start + this.#limited.length] !== 0x2f) return
-    this.#count++
-    this.#bytes += dataBytes
+    if (!path.startsWith(this.#pathBytes)) return
+    if (path.length > this.#pathBytes.length && path.bytes[path.start + this.#pathBytes.length] !== 0x2f) return
+    this.#znodeCount++
+    this.#dataBytes += dataBytes
   }
 
   addAll({ znodes }: ZnodeTree): void {
@@ -74,8 +74,8 @@ export class QuotaUsage {
 
   /** Writes the counts as a server would show them. */
   settle(tree: ZnodeTree): void {
-    const statsHandle = tree.znodes.findKey(`${quotasPath}${this.#key}${STATS}`)
-    const statsData = Buffer.from(`count=${this.#count},bytes=${this.#bytes}`)
+    const statsHandle = tree.znodes.findKey(`${quotasPath}${this.#limitedPath}${STATS}`)
+    const statsData = Buffer.from(`count=${this.#znodeCount},bytes=${this.#dataBytes}`)
     if (statsHandle !== 0) tree.znodes.setData(statsHandle, new ByteSpan(statsData, 0, statsData.length))
   }
 }

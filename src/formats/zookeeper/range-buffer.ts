@@ -17,42 +17,42 @@ export class ZnodeRangeBuffer {
    * The position of each znode: its block's number times BLOCK_BYTES, plus its offset. A negative value refers to an
    * entry of #large.
    */
-  #places: number[] = []
-  #block = 0
-  #offset = 0
+  #addresses: number[] = []
+  #blockIndex = 0
+  #writeOffset = 0
   #inByteOrder = true
-  #acls: AclTable = new Map()
+  #aclTable: AclTable = new Map()
 
   clear(): void {
-    this.#places = []
+    this.#addresses = []
     this.#largeBuffers.length = 0
-    this.#block = 0
-    this.#offset = 0
+    this.#blockIndex = 0
+    this.#writeOffset = 0
     this.#inByteOrder = true
   }
 
   keep(znode: SnapshotZnode, childCount: number, acls: AclTable): void {
-    this.#acls = acls
+    this.#aclTable = acls
     // Byte order is guaranteed to match text order only for ASCII paths.
     if (this.#inByteOrder && !znode.path.isAscii) this.#inByteOrder = false
     const entrySize = CHILDREN_BYTES + znode.size
     if (entrySize > BLOCK_BYTES) {
-      const ownBuffer = Buffer.allocUnsafeSlow(entrySize)
-      ownBuffer.writeUInt32BE(childCount)
-      znode.copyTo(ownBuffer, CHILDREN_BYTES)
-      this.#places.push(-this.#largeBuffers.push(ownBuffer))
+      const largeBuffer = Buffer.allocUnsafeSlow(entrySize)
+      largeBuffer.writeUInt32BE(childCount)
+      znode.copyTo(largeBuffer, CHILDREN_BYTES)
+      this.#addresses.push(-this.#largeBuffers.push(largeBuffer))
       return
     }
-    if (this.#offset + entrySize > BLOCK_BYTES) {
-      this.#block++
-      this.#offset = 0
+    if (this.#writeOffset + entrySize > BLOCK_BYTES) {
+      this.#blockIndex++
+      this.#writeOffset = 0
     }
-    const block = this.#blocks[this.#block] ?? Buffer.allocUnsafeSlow(BLOCK_BYTES)
-    this.#blocks[this.#block] = block
-    block.writeUInt32BE(childCount, this.#offset)
-    znode.copyTo(block, this.#offset + CHILDREN_BYTES)
-    this.#places.push(this.#block * BLOCK_BYTES + this.#offset)
-    this.#offset += entrySize
+    const block = this.#blocks[this.#blockIndex] ?? Buffer.allocUnsafeSlow(BLOCK_BYTES)
+    this.#blocks[this.#blockIndex] = block
+    block.writeUInt32BE(childCount, this.#writeOffset)
+    znode.copyTo(block, this.#writeOffset + CHILDREN_BYTES)
+    this.#addresses.push(this.#blockIndex * BLOCK_BYTES + this.#writeOffset)
+    this.#writeOffset += entrySize
   }
 
   /** Yields the znodes sorted by path. */
@@ -60,16 +60,16 @@ export class ZnodeRangeBuffer {
     for (const address of this.#inByteOrder ? this.#byBytes() : this.#byText()) {
       const znode = this.#found(address)
       const childCount = this.#bufferOf(address).readUInt32BE(startOf(address))
-      yield { path: znodeKeyToPath(znode.key), znode: snapshotZnodeToZnode(znode, childCount, this.#acls) }
+      yield { path: znodeKeyToPath(znode.key), znode: snapshotZnodeToZnode(znode, childCount, this.#aclTable) }
     }
   }
 
   #byBytes(): readonly number[] {
-    return this.#places.sort((a, b) => {
-      const buffer = this.#bufferOf(a)
-      const otherBuffer = this.#bufferOf(b)
-      const pathOffset = startOf(a) + CHILDREN_BYTES
-      const otherOffset = startOf(b) + CHILDREN_BYTES
+    return this.#addresses.sort((addressA, addressB) => {
+      const buffer = this.#bufferOf(addressA)
+      const otherBuffer = this.#bufferOf(addressB)
+      const pathOffset = startOf(addressA) + CHILDREN_BYTES
+      const otherOffset = startOf(addressB) + CHILDREN_BYTES
       const pathEnd = pathOffset + 4 + buffer.readInt32BE(pathOffset)
       const otherEnd = otherOffset + 4 + otherBuffer.readInt32BE(otherOffset)
       return buffer.compare(otherBuffer, otherOffset + 4, otherEnd, pathOffset + 4, pathEnd)
@@ -78,7 +78,7 @@ export class ZnodeRangeBuffer {
 
   /** Sorts by the displayed text, which is needed if any path is not ASCII. */
   #byText(): readonly number[] {
-    const pathAddresses = this.#places.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
+    const pathAddresses = this.#addresses.map(place => ({ place, path: znodeKeyToPath(this.#found(place).key) }))
     return pathAddresses.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)
   }
 

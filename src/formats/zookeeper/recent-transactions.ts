@@ -12,8 +12,8 @@ export class RecentTransactions {
   readonly #zxids = new BigUint64Array(remembered)
   readonly #sessions = new BigUint64Array(remembered)
   readonly #cxids = new Int32Array(remembered)
-  readonly #times = new Float64Array(remembered)
-  readonly #kinds: string[] = []
+  readonly #timesMs = new Float64Array(remembered)
+  readonly #changeKinds: string[] = []
   #nextIndex = 0
 
   add({ zxid, session, cxid, time, change }: Transaction): void {
@@ -22,8 +22,8 @@ export class RecentTransactions {
     this.#zxids[slot] = zxid
     this.#sessions[slot] = session
     this.#cxids[slot] = cxid
-    this.#times[slot] = time
-    this.#kinds[slot] = change.kind
+    this.#timesMs[slot] = time
+    this.#changeKinds[slot] = change.kind
   }
 
   has(zxid: bigint): boolean {
@@ -37,8 +37,8 @@ export class RecentTransactions {
       slot >= 0 &&
       this.#sessions[slot] === session &&
       this.#cxids[slot] === cxid &&
-      this.#times[slot] === time &&
-      this.#kinds[slot] === change.kind
+      this.#timesMs[slot] === time &&
+      this.#changeKinds[slot] === change.kind
     )
   }
 

@@ -46,7 +46,7 @@ export function applyTransaction(
       return
     case 'closeSession': {
       for (const ephemeralPath of change.paths ?? []) removeAt(tree, ephemeralPath, transaction.zxid, replayRules)
-      for (const ephemeralKey of [...(tree.ephemerals.get(transaction.session) ?? [])]) {
+      for (const ephemeralKey of [...(tree.ephemeralsBySession.get(transaction.session) ?? [])]) {
         const pathBytes = Buffer.from(ephemeralKey, 'latin1')
         removeAt(tree, new ByteSpan(pathBytes, 0, pathBytes.length), transaction.zxid, replayRules)
       }
@@ -54,8 +54,8 @@ export function applyTransaction(
       return
     }
     case 'multi':
-      if (change.changes.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
-      for (const subChange of change.changes) applyTransaction(tree, transaction, replayRules, subChange)
+      if (change.subChanges.some(subChange => subChange.kind === 'error')) return // If one part failed, the whole multi had no effect.
+      for (const subChange of change.subChanges) applyTransaction(tree, transaction, replayRules, subChange)
       return
     case 'check':
     case 'error':
@@ -97,8 +97,8 @@ function removeAt(tree: ZnodeTree, path: ByteSpan, zxid: bigint, replayRules: Re
   const { znodes } = tree
   const handle = path.length === 0 ? 0 : znodes.find(path.bytes, path.start, path.end)
   const parentHandle = parentOf(tree, path)
-  const isLater = parentHandle !== 0 && zxid > znodes.pzxid(parentHandle)
-  if (parentHandle !== 0 && (handle === 0 ? replayRules === '3.6' && isLater : replayRules === '3.4' || isLater)) {
+  const isNewer = parentHandle !== 0 && zxid > znodes.pzxid(parentHandle)
+  if (parentHandle !== 0 && (handle === 0 ? replayRules === '3.6' && isNewer : replayRules === '3.4' || isNewer)) {
     znodes.setPzxid(parentHandle, zxid)
   }
   if (handle !== 0) removeZnode(tree, handle, parentHandle)

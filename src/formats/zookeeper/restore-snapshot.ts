@@ -30,24 +30,24 @@ export interface RestoreSnapshotOptions {
   readonly addedZnodes: readonly ZnodeAddedByRestore[]
   /** The creation time of the added znodes, in ms. */
   readonly now: number
-  readonly marks: SupportedZnodeKinds
+  readonly supportedKinds: SupportedZnodeKinds
   /**
    * The data for /zookeeper/config. A leader serves the value that it loaded (seen on 3.8.6), and Curator's clients
    * move to the servers named there.
    */
-  readonly config?: Buffer
+  readonly zkConfigData?: Buffer
   /** Znodes to leave out, with all below them. */
-  readonly leaveOut?: readonly string[]
+  readonly excludedPaths?: readonly string[]
   /** Data that replaces the backup's. A znode that the backup lacks is added, with the ACL of its parent. */
   readonly dataByPath?: ReadonlyMap<string, Buffer | null>
 }
 
 /** The numbers of znodes that a restore leaves out, keeps, or may make persistent. */
 export interface RestoreSnapshotZnodeCounts {
-  readonly ephemerals: number
-  readonly containers: number
-  readonly ttl: number
-  readonly kept: number
+  readonly droppedEphemeralCount: number
+  readonly containerCount: number
+  readonly ttlZnodeCount: number
+  readonly keptZnodeCount: number
 }
 
 const isOwn = (key: string): boolean => isAtOrBelow(key, dcosctlZnodePath)
@@ -69,22 +69,22 @@ export async function* encodeRestoreSnapshot(state: DataTree, options: RestoreSn
 /** Counts the znodes that a restore keeps and leaves out. `kib` is an upper bound for the size of its snapshot. */
 export async function measureRestoreSnapshot(
   dataTree: DataTree,
-): Promise<{ leftOut: RestoreSnapshotZnodeCounts; kib: number }> {
-  const leftOut = { ephemerals: 0, containers: 0, ttl: 0, kept: 0 }
+): Promise<{ znodeCounts: RestoreSnapshotZnodeCounts; maxSnapshotKib: number }> {
+  const znodeCounts = { droppedEphemeralCount: 0, containerCount: 0, ttlZnodeCount: 0, keptZnodeCount: 0 }
   let estimatedBytes = 64 * 1024 * 1024
   for await (const batch of dataTree.parentsFirst()) {
     for (const [key, { data, ephemeralOwner }] of batch) {
       estimatedBytes += key.length + (data?.length ?? 0) + 80
       if (isOwn(key)) continue
-      if (isEphemeral(ephemeralOwner, dataTree.rules)) leftOut.ephemerals++
+      if (isEphemeral(ephemeralOwner, dataTree.rules)) znodeCounts.droppedEphemeralCount++
       else {
-        leftOut.kept++
-        if (ephemeralOwner === CONTAINER_OWNER) leftOut.containers++
-        else if (ephemeralOwner !== 0n) leftOut.ttl++
+        znodeCounts.keptZnodeCount++
+        if (ephemeralOwner === CONTAINER_OWNER) znodeCounts.containerCount++
+        else if (ephemeralOwner !== 0n) znodeCounts.ttlZnodeCount++
       }
     }
   }
-  return { leftOut, kib: Math.ceil(estimatedBytes / 1024) }
+  return { znodeCounts, maxSnapshotKib: Math.ceil(estimatedBytes / 1024) }
 }
 
 const isEphemeral = (owner: bigint, rules: ReplayRulesVersion): boolean => getClientVisibleOwner(owner, rules) !== 0n
@@ -95,7 +95,7 @@ async function* restoreSnapshotZnodes(
   options: RestoreSnapshotOptions,
 ): AsyncGenerator<readonly (readonly [string, Znode])[]> {
   const { dataByPath = new Map<string, Buffer | null>() } = options
-  const excludedPaths = new Set(options.leaveOut)
+  const excludedPaths = new Set(options.excludedPaths)
   /** The edited znodes and their ancestors, each with its ACL once it is in the snapshot. */
   const aclByPath = new Map<string, readonly Acl[] | undefined>([['', OPEN_ACL]])
   for (const editedPath of dataByPath.keys())
@@ -105,8 +105,8 @@ async function* restoreSnapshotZnodes(
     for (const [key, { acl }] of keptZnodes) if (aclByPath.has(key)) aclByPath.set(key, acl ?? OPEN_ACL)
     yield keptZnodes
   }
-  const addedKeys = [...aclByPath.keys()].filter(key => !aclByPath.get(key)).sort()
-  yield addedKeys.map(key => {
+  const missingKeys = [...aclByPath.keys()].filter(key => !aclByPath.get(key)).sort()
+  yield missingKeys.map(key => {
     const acl = aclByPath.get(getParentKey(key)) ?? OPEN_ACL
     aclByPath.set(key, acl)
     return [key, { ...ownZnode({ data: dataByPath.get(key) ?? null, children: 0 }, options), acl }] as const
@@ -118,17 +118,17 @@ function kept(
   batch: readonly (readonly [string, Znode])[],
   replayRules: ReplayRulesVersion,
   excludedPaths: ReadonlySet<string>,
-  { marks, config, dataByPath }: RestoreSnapshotOptions,
+  { supportedKinds, zkConfigData, dataByPath }: RestoreSnapshotOptions,
 ): readonly (readonly [string, Znode])[] {
   return batch
     .filter(([key, { ephemeralOwner }]) => !isOwn(key) && !isEphemeral(ephemeralOwner, replayRules))
     .filter(([key]) => !isAtOrBelowAny(key, excludedPaths))
     .map(keyedZnode => {
       const [key, znode] = keyedZnode
-      if (config && key === '/zookeeper/config') return [key, { ...znode, data: config }] as const
-      const data = dataByPath?.get(key)
-      if (data !== undefined) return [key, { ...znode, data, ephemeralOwner: 0n }] as const
-      if (znode.ephemeralOwner === 0n || knows(marks, znode.ephemeralOwner)) return keyedZnode
+      if (zkConfigData && key === '/zookeeper/config') return [key, { ...znode, data: zkConfigData }] as const
+      const replacementData = dataByPath?.get(key)
+      if (replacementData !== undefined) return [key, { ...znode, data: replacementData, ephemeralOwner: 0n }] as const
+      if (znode.ephemeralOwner === 0n || knows(supportedKinds, znode.ephemeralOwner)) return keyedZnode
       return [key, { ...znode, ephemeralOwner: 0n }] as const
     })
 }

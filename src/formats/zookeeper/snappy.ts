@@ -12,32 +12,32 @@ const LARGEST_BLOCK = 64 * 1024 * 1024
 
 /** Decompresses a snappy-java stream. Throws `DamagedFileError` with the offset in the compressed file. */
 export async function* decompressSnappyStream(compressedChunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const stream = new BufferedStreamReader(compressedChunks)
+  const reader = new BufferedStreamReader(compressedChunks)
   try {
-    if (!(await stream.fill(HEADER_BYTES)) || !stream.bytes.subarray(stream.offset, stream.offset + 8).equals(MAGIC)) {
-      throw new DamagedFileError(0, 'the header of a snappy-java stream', stream.bytes.subarray(0, 8).toString('hex'))
+    if (!(await reader.fill(HEADER_BYTES)) || !reader.bytes.subarray(reader.offset, reader.offset + 8).equals(MAGIC)) {
+      throw new DamagedFileError(0, 'the header of a snappy-java stream', reader.bytes.subarray(0, 8).toString('hex'))
     }
-    stream.take(HEADER_BYTES)
-    while (await stream.fill(4)) {
-      const blockLength = stream.bytes.readInt32BE(stream.offset)
-      const blockOffset = stream.position
+    reader.take(HEADER_BYTES)
+    while (await reader.fill(4)) {
+      const blockLength = reader.bytes.readInt32BE(reader.offset)
+      const blockOffset = reader.position
       if (blockLength <= 0 || blockLength > LARGEST_BLOCK)
         throw new DamagedFileError(blockOffset, 'the length of a block', String(blockLength))
-      if (!(await stream.fill(4 + blockLength)))
+      if (!(await reader.fill(4 + blockLength)))
         throw new DamagedFileError(blockOffset, `a block of ${blockLength} bytes`, 'the end of the file')
-      yield unsnappyBlock(stream.bytes.subarray(stream.offset + 4, stream.offset + 4 + blockLength), blockOffset)
-      stream.take(4 + blockLength)
+      yield unsnappyBlock(reader.bytes.subarray(reader.offset + 4, reader.offset + 4 + blockLength), blockOffset)
+      reader.take(4 + blockLength)
     }
-    if (stream.available > 0)
-      throw new DamagedFileError(stream.position, 'the length of a block', 'the end of the file')
+    if (reader.available > 0)
+      throw new DamagedFileError(reader.position, 'the length of a block', 'the end of the file')
   } finally {
-    await stream.close()
+    await reader.close()
   }
 }
 
-function unsnappyBlock(block: Buffer, fileOffset: number): Uint8Array {
+function unsnappyBlock(compressedBlock: Buffer, fileOffset: number): Uint8Array {
   try {
-    return decodeSnappy(block, LARGEST_BLOCK)
+    return decodeSnappy(compressedBlock, LARGEST_BLOCK)
   } catch (error) {
     if (!(error instanceof SnappyDamageError)) throw error
     throw new DamagedFileError(fileOffset, 'a block of raw Snappy', error.message)

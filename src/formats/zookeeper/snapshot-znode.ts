@@ -63,20 +63,20 @@ function zxidAt(bytes: Uint8Array, offset: number, knownOffset: number, knownZxi
 /** A view of one znode in a streamed snapshot. Copy it to keep it. */
 export class SnapshotZnode {
   readonly bytes: Buffer
-  readonly #start: number
+  readonly #znodeStart: number
   readonly #pathEnd: number
   readonly #dataEnd: number
 
   constructor(bytes: Buffer, start: number, pathEnd: number, dataEnd: number) {
     this.bytes = bytes
-    this.#start = start
+    this.#znodeStart = start
     this.#pathEnd = pathEnd
     this.#dataEnd = dataEnd
   }
 
   /** The offset at which the znode's path starts. The root's path is empty. */
   get pathStart(): number {
-    return this.#start + 4
+    return this.#znodeStart + 4
   }
 
   get pathEnd(): number {
@@ -84,11 +84,11 @@ export class SnapshotZnode {
   }
 
   get path(): ByteSpan {
-    return new ByteSpan(this.bytes, this.#start + 4, this.#pathEnd)
+    return new ByteSpan(this.bytes, this.#znodeStart + 4, this.#pathEnd)
   }
 
   get key(): string {
-    return this.bytes.toString('latin1', this.#start + 4, this.#pathEnd)
+    return this.bytes.toString('latin1', this.#znodeStart + 4, this.#pathEnd)
   }
 
   get data(): Buffer | null {
@@ -138,12 +138,12 @@ export class SnapshotZnode {
 
   /** The number of bytes that the znode takes in the snapshot. */
   get size(): number {
-    return this.#dataEnd + 8 + PERSISTED_STAT_BYTES - this.#start
+    return this.#dataEnd + 8 + PERSISTED_STAT_BYTES - this.#znodeStart
   }
 
   /** Copies the serialized znode. `target` needs `size` free bytes; read the copy with `SnapshotZnode.at`. */
-  copyTo(target: Buffer, offset: number): void {
-    this.bytes.copy(target, offset, this.#start, this.#start + this.size)
+  copyTo(targetBuffer: Buffer, offset: number): void {
+    this.bytes.copy(targetBuffer, offset, this.#znodeStart, this.#znodeStart + this.size)
   }
 
   get #isNull(): boolean {
@@ -164,8 +164,8 @@ export class SnapshotZnode {
 
 /** Tracks the greatest zxid in any stat, without allocating a BigInt for each. */
 export class MaxZxidTracker {
-  #high = 0
-  #low = 0
+  #maxEpoch = 0
+  #maxCounter = 0
 
   see({ bytes, statStart }: SnapshotZnode): void {
     this.#see(bytes, statStart)
@@ -174,15 +174,15 @@ export class MaxZxidTracker {
   }
 
   get zxid(): bigint {
-    return (BigInt(this.#high) << 32n) | BigInt(this.#low)
+    return (BigInt(this.#maxEpoch) << 32n) | BigInt(this.#maxCounter)
   }
 
   #see(bytes: Buffer, offset: number): void {
     const zxidEpoch = readUint32BE(bytes, offset)
-    if (zxidEpoch < this.#high) return
+    if (zxidEpoch < this.#maxEpoch) return
     const zxidCounter = readUint32BE(bytes, offset + 4)
-    if (zxidEpoch === this.#high && zxidCounter <= this.#low) return
-    this.#high = zxidEpoch
-    this.#low = zxidCounter
+    if (zxidEpoch === this.#maxEpoch && zxidCounter <= this.#maxCounter) return
+    this.#maxEpoch = zxidEpoch
+    this.#maxCounter = zxidCounter
   }
 }

@@ -51,10 +51,10 @@ export async function* decodeSnapshot(chunks: AsyncIterable<Uint8Array>): AsyncG
     yield { kind: 'acls', acls: await aclTable(stream) }
     let znodeCount = 0
     for (;;) {
-      const { znodes, ended } = await someZnodes(stream)
+      const { znodes, isLastBatch } = await someZnodes(stream)
       znodeCount += znodes.length
       if (znodes.length > 0) yield { kind: 'znodes', znodes }
-      if (ended) break
+      if (isLastBatch) break
     }
     yield { kind: 'sealed', seal: await seals(stream, znodeCount) }
   } finally {
@@ -73,7 +73,7 @@ async function header(stream: BufferedStreamReader): Promise<void> {
 
 async function sessions(stream: BufferedStreamReader): Promise<Session[]> {
   const sessionList: Session[] = []
-  for (let remainingCount = await count(stream, 'a count of sessions'); remainingCount > 0; remainingCount--) {
+  for (let sessionsLeft = await count(stream, 'a count of sessions'); sessionsLeft > 0; sessionsLeft--) {
     const juteReader = await reader(stream, 12, 'a session')
     sessionList.push({ id: juteReader.unsignedLong(), timeoutMs: juteReader.int() })
     stream.take(12)
@@ -98,11 +98,11 @@ async function aclTable(stream: BufferedStreamReader): Promise<Map<bigint, Acl[]
 }
 
 /** Reads a batch of znodes, and returns it early rather than wait for more bytes. */
-async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: SnapshotZnode[]; ended: boolean }> {
+async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: SnapshotZnode[]; isLastBatch: boolean }> {
   const znodes: SnapshotZnode[] = []
   while (znodes.length < ZNODES_AT_ONCE) {
     if (stream.available < 4) {
-      if (znodes.length > 0) return { znodes, ended: false }
+      if (znodes.length > 0) return { znodes, isLastBatch: false }
       await want(stream, 4, 'a path')
     }
     const pathLength = readInt32BE(stream.bytes, stream.offset)
@@ -112,11 +112,11 @@ async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: Snaps
       await want(stream, 5, 'a path')
       if (stream.bytes[stream.offset + 4] === 0x2f) {
         stream.take(5)
-        return { znodes, ended: true }
+        return { znodes, isLastBatch: true }
       }
     }
     if (stream.available < dataOffset + 4) {
-      if (znodes.length > 0) return { znodes, ended: false }
+      if (znodes.length > 0) return { znodes, isLastBatch: false }
       await want(stream, dataOffset + 4, 'a path and the length of its data')
     }
     const dataLength = readInt32BE(stream.bytes, stream.offset + dataOffset)
@@ -124,7 +124,7 @@ async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: Snaps
     const dataEnd = dataOffset + 4 + Math.max(dataLength, 0)
     const znodeSize = dataEnd + 8 + PERSISTED_STAT_BYTES
     if (stream.available < znodeSize) {
-      if (znodes.length > 0) return { znodes, ended: false }
+      if (znodes.length > 0) return { znodes, isLastBatch: false }
       await want(stream, znodeSize, 'a znode')
     }
     if (pathLength > 0 && stream.bytes[stream.offset + 4] !== 0x2f) {
@@ -138,7 +138,7 @@ async function someZnodes(stream: BufferedStreamReader): Promise<{ znodes: Snaps
     znodes.push(new SnapshotZnode(stream.bytes, znodeStart, znodeStart + dataOffset, znodeStart + dataEnd))
     stream.take(znodeSize)
   }
-  return { znodes, ended: false }
+  return { znodes, isLastBatch: false }
 }
 
 async function seals(stream: BufferedStreamReader, znodeCount: number): Promise<SnapshotTrailer> {
@@ -176,12 +176,12 @@ async function digestSection(stream: BufferedStreamReader): Promise<Omit<Snapsho
 
 /** Verifies a seal: the Adler-32 of all preceding bytes as a long, followed by the string "/". */
 async function seal(stream: BufferedStreamReader, sealName: string): Promise<void> {
-  const computedSum = BigInt(stream.checksum())
+  const computedChecksum = BigInt(stream.checksum())
   const sealOffset = stream.position
   const juteReader = await reader(stream, 13, sealName)
   const storedSum = juteReader.unsignedLong()
-  if (storedSum !== computedSum)
-    throw new DamagedFileError(sealOffset, `${sealName}: checksum ${formatHex(computedSum)}`, formatHex(storedSum))
+  if (storedSum !== computedChecksum)
+    throw new DamagedFileError(sealOffset, `${sealName}: checksum ${formatHex(computedChecksum)}`, formatHex(storedSum))
   const markerLength = juteReader.int()
   if (markerLength !== 1 || juteReader.bytes[juteReader.pos] !== 0x2f)
     throw new DamagedFileError(sealOffset + 8, `${sealName}: the mark "/"`, 'other bytes')
@@ -197,11 +197,11 @@ async function count(stream: BufferedStreamReader, fieldLabel: string): Promise<
 }
 
 async function string(stream: BufferedStreamReader, fieldLabel: string): Promise<ByteString> {
-  const length = (await reader(stream, 4, fieldLabel)).int()
-  checkLength(stream.position, length, 0, `the length of ${fieldLabel}`)
-  await want(stream, 4 + length, fieldLabel)
-  const text = stream.bytes.toString('latin1', stream.offset + 4, stream.offset + 4 + length)
-  stream.take(4 + length)
+  const stringLength = (await reader(stream, 4, fieldLabel)).int()
+  checkLength(stream.position, stringLength, 0, `the length of ${fieldLabel}`)
+  await want(stream, 4 + stringLength, fieldLabel)
+  const text = stream.bytes.toString('latin1', stream.offset + 4, stream.offset + 4 + stringLength)
+  stream.take(4 + stringLength)
   return text
 }
 

@@ -8,12 +8,12 @@ import { checkSnapshotFile } from './inspect.ts'
 
 export interface TransactionTimeline {
   /** The zxid of the first state that can be verified. Earlier transactions are partly in the snapshot. */
-  readonly earliest: bigint
-  readonly earliestTime: number | undefined
+  readonly earliestZxid: bigint
+  readonly earliestTimeMs: number | undefined
   readonly lastZxid: bigint
-  readonly lastTime: number | undefined
+  readonly lastTimeMs: number | undefined
   /** The last transaction up to `upTo`, and its time in ms. */
-  readonly targetPoint: { readonly zxid: bigint; readonly time: number | undefined }
+  readonly targetPoint: { readonly zxid: bigint; readonly timeMs: number | undefined }
   /**
    * Two candidates for the state at `timeMs`: the transaction before the first later one, and the last of all that are
    * not later. They differ if a clock stepped back.
@@ -36,39 +36,39 @@ export async function readTransactionTimeline(
 ): Promise<TransactionTimeline> {
   const { snapshots, logs } = parseDataFileNames(files.names)
   const snapshot = snapshots.at(-1)
-  const base = snapshot?.zxid ?? (logs[0]?.zxid ?? 1n) - 1n
+  const baseZxid = snapshot?.zxid ?? (logs[0]?.zxid ?? 1n) - 1n
   const checkResult = snapshot && (await checkSnapshotFile(files, snapshot))
   /** The last transaction that is surely in the snapshot. */
-  const snapshotEndZxid = checkResult ? maxZxid(checkResult.recordedEnd ?? base, checkResult.latestSeen) : 0n
-  const settledAfterMs = checkResult?.settledAfter ?? Number.POSITIVE_INFINITY
+  const snapshotEndZxid = checkResult ? maxZxid(checkResult.recordedEndZxid ?? baseZxid, checkResult.maxStatZxid) : 0n
+  const settledAfterMs = checkResult?.settledAfterMs ?? Number.POSITIVE_INFINITY
   let earliestPoint: { zxid: bigint; time: number | undefined } | undefined
-  let lastPoint: { zxid: bigint; time: number | undefined } = { zxid: base, time: undefined }
+  let lastPoint: { zxid: bigint; timeMs: number | undefined } = { zxid: baseZxid, timeMs: undefined }
   let targetPoint = lastPoint
-  let strictZxid = base
-  let looseZxid = base
+  let zxidBeforeFirstLater = baseZxid
+  let lastZxidNotLater = baseZxid
   let isPastTargetTime = false
   const onTransaction = ({ zxid, time }: { zxid: bigint; time: number }) => {
-    const isSettled = checkResult?.recordedEnd === undefined ? time > settledAfterMs : zxid >= snapshotEndZxid
+    const isSettled = checkResult?.recordedEndZxid === undefined ? time > settledAfterMs : zxid >= snapshotEndZxid
     if (!earliestPoint && (isSettled || zxid >= fuzzEnd)) earliestPoint = { zxid: maxZxid(zxid, snapshotEndZxid), time }
-    lastPoint = { zxid, time }
+    lastPoint = { zxid, timeMs: time }
     if (upTo === undefined || zxid <= upTo) targetPoint = lastPoint
     if (timeMs === undefined) return
     isPastTargetTime ||= time > timeMs
-    if (!isPastTargetTime) strictZxid = zxid
-    if (time <= timeMs) looseZxid = zxid
+    if (!isPastTargetTime) zxidBeforeFirstLater = zxid
+    if (time <= timeMs) lastZxidNotLater = zxid
   }
   await readTransactionLogsUntilGap({
-    base,
-    logs: selectTransactionLogsAfterZxid(logs, base),
+    base: baseZxid,
+    logs: selectTransactionLogsAfterZxid(logs, baseZxid),
     open: files.open,
     onTransaction,
   })
   return {
-    earliest: earliestPoint?.zxid ?? fuzzEnd,
-    earliestTime: earliestPoint?.time,
+    earliestZxid: earliestPoint?.zxid ?? fuzzEnd,
+    earliestTimeMs: earliestPoint?.time,
     lastZxid: lastPoint.zxid,
-    lastTime: lastPoint.time,
+    lastTimeMs: lastPoint.timeMs,
     targetPoint,
-    candidates: [strictZxid, looseZxid],
+    candidates: [zxidBeforeFirstLater, lastZxidNotLater],
   }
 }

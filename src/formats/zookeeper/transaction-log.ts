@@ -41,7 +41,7 @@ export type LogEnd =
 
 export type LogPart =
   | { readonly kind: 'records'; readonly records: readonly LogRecord[] }
-  | { readonly kind: 'end'; readonly end: LogEnd }
+  | { readonly kind: 'end'; readonly logEnd: LogEnd }
 
 /** Yields records in batches, then how the log ends. Every record was verified. */
 export async function* decodeTransactionLog(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<LogPart> {
@@ -49,19 +49,19 @@ export async function* decodeTransactionLog(chunks: AsyncIterable<Uint8Array>): 
   try {
     const headerError = await findHeaderError(stream)
     if (headerError) {
-      yield { kind: 'end', end: await endAt(stream, headerError, 'no-header') }
+      yield { kind: 'end', logEnd: await endAt(stream, headerError, 'no-header') }
       return
     }
     stream.take(FILE_HEADER_BYTES)
     for (;;) {
-      const { records, trouble, ended } = await someRecords(stream)
+      const { records, recordError, isAtEnd } = await someRecords(stream)
       if (records.length > 0) yield { kind: 'records', records }
-      if (trouble) {
-        yield { kind: 'end', end: await endAt(stream, trouble, 'torn') }
+      if (recordError) {
+        yield { kind: 'end', logEnd: await endAt(stream, recordError, 'torn') }
         return
       }
-      if (ended) {
-        yield { kind: 'end', end: await zerosOrHole(stream) }
+      if (isAtEnd) {
+        yield { kind: 'end', logEnd: await zerosOrHole(stream) }
         return
       }
     }
@@ -83,8 +83,8 @@ async function findHeaderError(stream: BufferedStreamReader): Promise<DamagedFil
 
 interface SomeRecords {
   readonly records: readonly LogRecord[]
-  readonly trouble?: DamagedFileError
-  readonly ended?: boolean
+  readonly recordError?: DamagedFileError
+  readonly isAtEnd?: boolean
 }
 
 /** Reads a batch of records. It stops before the first bad one, and leaves the window there. */
@@ -93,28 +93,28 @@ async function someRecords(stream: BufferedStreamReader): Promise<SomeRecords> {
   while (records.length < RECORDS_AT_ONCE) {
     if (stream.available < FRAME_BYTES) {
       if (records.length > 0) return { records }
-      if (!(await stream.fill(FRAME_BYTES))) return { records, ended: true }
+      if (!(await stream.fill(FRAME_BYTES))) return { records, isAtEnd: true }
     }
     const offset = stream.position
     const bodyLength = stream.view.getInt32(stream.offset + 8)
-    if (bodyLength === 0 && stream.view.getBigInt64(stream.offset) === 0n) return { records, ended: true }
+    if (bodyLength === 0 && stream.view.getBigInt64(stream.offset) === 0n) return { records, isAtEnd: true }
     const recordSize = FRAME_BYTES + bodyLength + 1
     if (bodyLength < SMALLEST_BODY || bodyLength > MAX_FIELD_BYTES) {
-      return { records, trouble: new DamagedFileError(offset + 8, 'the length of a record', String(bodyLength)) }
+      return { records, recordError: new DamagedFileError(offset + 8, 'the length of a record', String(bodyLength)) }
     }
     if (stream.available < recordSize) {
       if (records.length > 0) return { records }
       if (!(await stream.fill(recordSize))) {
         return {
           records,
-          trouble: new DamagedFileError(offset, `a record of ${recordSize} bytes`, `${stream.available} bytes`),
+          recordError: new DamagedFileError(offset, `a record of ${recordSize} bytes`, `${stream.available} bytes`),
         }
       }
     }
     try {
       records.push({ offset, transaction: wholeRecord(stream, bodyLength) })
     } catch (error) {
-      if (error instanceof DamagedFileError) return { records, trouble: error }
+      if (error instanceof DamagedFileError) return { records, recordError: error }
       throw error
     }
     stream.take(recordSize)
@@ -129,12 +129,12 @@ function wholeRecord({ bytes, view, offset: at, position: offset }: BufferedStre
   if (mark !== END_OF_RECORD) {
     throw new DamagedFileError(offset + FRAME_BYTES + length, "0x42, the 'B' that ends a record", formatHex(mark ?? 0))
   }
-  const checksum = adler32FromView(view, bodyStart, bodyEnd)
-  if (view.getUint32(at) !== 0 || view.getUint32(at + 4) !== checksum) {
+  const computedChecksum = adler32FromView(view, bodyStart, bodyEnd)
+  if (view.getUint32(at) !== 0 || view.getUint32(at + 4) !== computedChecksum) {
     throw new DamagedFileError(
       offset,
       `a record with checksum ${formatHex(view.getBigUint64(at))}`,
-      `one with ${formatHex(checksum)}`,
+      `one with ${formatHex(computedChecksum)}`,
     )
   }
   return decodeTransaction(bytes, bodyStart, bodyEnd, offset - at)
@@ -149,21 +149,21 @@ async function endAt(
   error: DamagedFileError,
   fallbackKind: 'torn' | 'no-header',
 ): Promise<LogEnd> {
-  const { offset, expected, saw } = error
+  const { offset, expected, observed } = error
   // A server writes the 'B' as 0x42, or has not written it yet (0). Anything else was changed
   // later.
   const isMarkerError = error.expected.startsWith('0x42')
-  if (isMarkerError && saw === '0x0') return { kind: 'torn', offset, expected, saw }
+  if (isMarkerError && observed === '0x0') return { kind: 'torn', offset, expected, saw: observed }
   const whole = await nextWholeRecord(stream)
-  if (!whole && !isMarkerError) return { kind: fallbackKind, offset, expected, saw }
+  if (!whole && !isMarkerError) return { kind: fallbackKind, offset, expected, saw: observed }
   const recordsSuffix = whole ? `, and whole records behind it: ${formatHex(whole.zxid)} at byte ${whole.offset}` : ''
-  return { kind: 'damaged', offset, expected, saw: saw + recordsSuffix }
+  return { kind: 'damaged', offset, expected, saw: observed + recordsSuffix }
 }
 
 /** Searches for the next record with a right checksum. */
 async function nextWholeRecord(stream: BufferedStreamReader): Promise<{ offset: number; zxid: bigint } | undefined> {
-  const minBytes = FRAME_BYTES + SMALLEST_BODY + 2
-  while (stream.available >= minBytes || (await stream.fill(minBytes))) {
+  const minRecordBytes = FRAME_BYTES + SMALLEST_BODY + 2
+  while (stream.available >= minRecordBytes || (await stream.fill(minRecordBytes))) {
     stream.take(1)
     const { bytes, offset } = stream
     // The upper half of a checksum is 0, and no record has the checksum 0.

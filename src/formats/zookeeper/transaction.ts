@@ -29,7 +29,7 @@ export type TxnBody =
   | { readonly kind: 'createSession'; readonly timeoutMs: number }
   /** `paths`: the ephemerals that it deletes; null if the server did not list them (3.4, 3.5). */
   | { readonly kind: 'closeSession'; readonly paths: readonly ByteSpan[] | null }
-  | { readonly kind: 'multi'; readonly changes: readonly TxnBody[] }
+  | { readonly kind: 'multi'; readonly subChanges: readonly TxnBody[] }
   /** A version check, or a failed request, which has a zxid too. */
   | { readonly kind: 'check' | 'error' }
 
@@ -43,7 +43,7 @@ export interface Transaction {
   /** Since 3.6, the digest of the whole tree after this transaction. */
   readonly digest: { readonly version: number; readonly tree: bigint } | null
   /** True if only ZooKeeper 3.5 or later can have written this record. */
-  readonly since35: boolean
+  readonly isZk35Plus: boolean
 }
 
 const TYPE = {
@@ -69,18 +69,18 @@ const TYPES_SINCE_35: ReadonlySet<number> = new Set([15, 16, 19, 20, 21])
 /** Decodes one transaction. `fileOffset` is the file offset of `bytes[0]`. @throws DamagedFileError */
 export function decodeTransaction(bytes: Buffer, start: number, end: number, fileOffset: number): Transaction {
   const reader = new JuteReader(bytes, start, end, fileOffset)
-  const session = reader.unsignedLong()
+  const sessionId = reader.unsignedLong()
   const cxid = reader.int()
   const zxid = reader.unsignedLong()
-  const time = reader.time()
+  const timeMs = reader.time()
   const typeOffset = reader.offset
   const typeCode = reader.int()
   const change = typeCode === TYPE.closeSession ? closeSession(reader) : body(reader, typeCode, typeOffset)
   const digest = reader.left === DIGEST_BYTES ? { version: reader.int(), tree: reader.unsignedLong() } : null
   if (reader.left > 0)
     throw new DamagedFileError(reader.offset, `the end of a record of type ${typeCode}`, `${reader.left} more bytes`)
-  const since35 = digest !== null || TYPES_SINCE_35.has(typeCode)
-  return { session, cxid, zxid, time, change, digest, since35 }
+  const isZk35Plus = digest !== null || TYPES_SINCE_35.has(typeCode)
+  return { session: sessionId, cxid, zxid, time: timeMs, change, digest, isZk35Plus }
 }
 
 function body(reader: JuteReader, typeCode: number, typeOffset: number): TxnBody {
@@ -116,7 +116,7 @@ function body(reader: JuteReader, typeCode: number, typeOffset: number): TxnBody
     case TYPE.createSession:
       return { kind: 'createSession', timeoutMs: reader.int() }
     case TYPE.multi:
-      return { kind: 'multi', changes: reader.vector(() => part(reader)) ?? [] }
+      return { kind: 'multi', subChanges: reader.vector(() => part(reader)) ?? [] }
     case TYPE.check:
       reader.text()
       reader.int()
@@ -162,12 +162,12 @@ function closeSession(reader: JuteReader): TxnBody {
   const bodyStart = reader.pos
   if (reader.left > 0) {
     try {
-      const paths = reader.vector(() => reader.text())
+      const ephemeralPaths = reader.vector(() => reader.text())
       if (
         (reader.left === 0 || reader.left === DIGEST_BYTES) &&
-        (paths ?? []).every(path => path.bytes[path.start] === 0x2f && path.length > 0)
+        (ephemeralPaths ?? []).every(path => path.bytes[path.start] === 0x2f && path.length > 0)
       ) {
-        return { kind: 'closeSession', paths }
+        return { kind: 'closeSession', paths: ephemeralPaths }
       }
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error

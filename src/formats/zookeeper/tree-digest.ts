@@ -8,7 +8,7 @@ import { PERSISTED_STAT_BYTES, STAT_FIELD_OFFSETS } from './snapshot-znode.ts'
 import type { ZnodeTree } from './tree.ts'
 
 const DIGEST_VERSION = 2
-export const isSupportedDigestVersion = (version: number): boolean => version === DIGEST_VERSION
+export const isSupportedDigestVersion = (digestVersion: number): boolean => digestVersion === DIGEST_VERSION
 
 /** True if this server version keeps a tree digest (3.6 and later). Undefined if the version is unknown. */
 export const serverVersionHasTreeDigest = (serverVersion: string | undefined): boolean | undefined =>
@@ -29,46 +29,46 @@ const withoutUtf8: readonly ((path: string) => Buffer)[] = [
 
 /** The sum modulo 2^64 of a CRC-32 per znode outside /zookeeper/. ACLs are not covered. */
 export class TreeDigest {
-  #sum = 0
-  #before = 0n
+  #pendingSum = 0
+  #flushedSum = 0n
   /** For each encoding in `withoutUtf8`, how much its sum differs from the UTF-8 sum. */
-  readonly #otherwise = withoutUtf8.map(() => 0n)
-  readonly #stat = Buffer.alloc(PERSISTED_STAT_BYTES)
+  readonly #deltas = withoutUtf8.map(() => 0n)
+  readonly #statBuffer = Buffer.alloc(PERSISTED_STAT_BYTES)
 
   /** Adds a znode. `stat` must be in the snapshot's layout. */
   add(path: ByteSpan, data: ByteSpan | null, stat: ByteSpan): void {
     if (path.startsWith(NOT_COVERED)) return
     // In the digest, pzxid comes after the other zxids.
-    stat.bytes.copy(this.#stat, 0, stat.start, stat.start + STAT_FIELD_OFFSETS.ctime)
-    stat.bytes.copy(this.#stat, STAT_FIELD_OFFSETS.ctime, stat.start + STAT_FIELD_OFFSETS.pzxid, stat.end)
+    stat.bytes.copy(this.#statBuffer, 0, stat.start, stat.start + STAT_FIELD_OFFSETS.ctime)
+    stat.bytes.copy(this.#statBuffer, STAT_FIELD_OFFSETS.ctime, stat.start + STAT_FIELD_OFFSETS.pzxid, stat.end)
     stat.bytes.copy(
-      this.#stat,
+      this.#statBuffer,
       STAT_FIELD_OFFSETS.ctime + 8,
       stat.start + STAT_FIELD_OFFSETS.ctime,
       stat.start + STAT_FIELD_OFFSETS.pzxid,
     )
     const pathBytes = bytesOf(path)
-    const digest = this.#digestOfTree(pathBytes, data)
+    const znodeCrc = this.#digestOfTree(pathBytes, data)
     if (!path.isAscii) {
-      for (const [at, written] of withoutUtf8.entries())
-        this.#otherwise[at] =
-          (this.#otherwise[at] ?? 0n) + BigInt(this.#digestOfTree(written(pathBytes.toString('utf8')), data) - digest)
+      for (const [index, encode] of withoutUtf8.entries())
+        this.#deltas[index] =
+          (this.#deltas[index] ?? 0n) + BigInt(this.#digestOfTree(encode(pathBytes.toString('utf8')), data) - znodeCrc)
     }
-    this.#sum += digest
-    if (this.#sum < LARGE) return
-    this.#before += BigInt(this.#sum)
-    this.#sum = 0
+    this.#pendingSum += znodeCrc
+    if (this.#pendingSum < LARGE) return
+    this.#flushedSum += BigInt(this.#pendingSum)
+    this.#pendingSum = 0
   }
 
   #digestOfTree(pathBytes: Buffer, data: ByteSpan | null): number {
     const pathCrc = crc32(pathBytes)
-    return crc32(this.#stat, data ? crc32(bytesOf(data), pathCrc) : pathCrc)
+    return crc32(this.#statBuffer, data ? crc32(bytesOf(data), pathCrc) : pathCrc)
   }
 
   /** The digest with paths in UTF-8, followed by the digest for each encoding in `withoutUtf8`. */
   get sums(): readonly bigint[] {
-    const utf8Sum = this.#before + BigInt(this.#sum)
-    return [0n, ...this.#otherwise].map(encodingDelta => utf8Sum + encodingDelta)
+    const utf8Sum = this.#flushedSum + BigInt(this.#pendingSum)
+    return [0n, ...this.#deltas].map(encodingDelta => utf8Sum + encodingDelta)
   }
 }
 

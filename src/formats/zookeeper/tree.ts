@@ -13,7 +13,7 @@ export interface ZnodeTree {
   readonly znodes: ZnodeTable
   readonly sessions: Map<bigint, number>
   /** The paths of ephemeral znodes, by owning session. */
-  readonly ephemerals: Map<bigint, Set<string>>
+  readonly ephemeralsBySession: Map<bigint, Set<string>>
   /** The first path that was removed although it had children outside the tree. */
   orphanedPath: string | undefined
 }
@@ -24,7 +24,7 @@ const TTL_MARK = 0xff0000n
 export const createEmptyTree = (): ZnodeTree => ({
   znodes: new ZnodeTable(),
   sessions: new Map(),
-  ephemerals: new Map(),
+  ephemeralsBySession: new Map(),
   orphanedPath: undefined,
 })
 
@@ -45,12 +45,12 @@ export function createInitialZookeeperTree(rules: '3.4' | '3.6'): ZnodeTree {
   return tree
 }
 
-export function indexEphemeralOwner({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
-  const owner = znodes.ephemeralOwner(handle)
-  if (owner === 0n) return
-  const ownedPaths = ephemerals.get(owner)
+export function indexEphemeralOwner({ znodes, ephemeralsBySession }: ZnodeTree, handle: ZnodeHandle): void {
+  const ownerSession = znodes.ephemeralOwner(handle)
+  if (ownerSession === 0n) return
+  const ownedPaths = ephemeralsBySession.get(ownerSession)
   if (ownedPaths) ownedPaths.add(znodes.key(handle))
-  else ephemerals.set(owner, new Set([znodes.key(handle)]))
+  else ephemeralsBySession.set(ownerSession, new Set([znodes.key(handle)]))
 }
 
 /**
@@ -66,23 +66,23 @@ export function removeZnode(tree: ZnodeTree, handle: ZnodeHandle, parentHandle: 
 function removeBelow(tree: ZnodeTree, handle: ZnodeHandle): void {
   const { znodes } = tree
   const parentKey = znodes.key(handle)
-  const prefix = Buffer.from(`${parentKey}/`, 'latin1')
+  const childPrefix = Buffer.from(`${parentKey}/`, 'latin1')
   let childrenLeft = znodes.children(handle)
   for (const otherHandle of znodes.handles()) {
     const otherPath = znodes.path(otherHandle)
-    if (!otherPath.startsWith(prefix)) continue
-    if (otherPath.lastSlash === otherPath.start + prefix.length - 1) childrenLeft--
+    if (!otherPath.startsWith(childPrefix)) continue
+    if (otherPath.lastSlash === otherPath.start + childPrefix.length - 1) childrenLeft--
     takeOut(tree, otherHandle)
   }
   if (childrenLeft > 0) tree.orphanedPath ??= parentKey
 }
 
-function takeOut({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
+function takeOut({ znodes, ephemeralsBySession }: ZnodeTree, handle: ZnodeHandle): void {
   const ownerSession = znodes.ephemeralOwner(handle)
   if (ownerSession !== 0n) {
-    const ownedPaths = ephemerals.get(ownerSession)
+    const ownedPaths = ephemeralsBySession.get(ownerSession)
     ownedPaths?.delete(znodes.key(handle))
-    if (ownedPaths?.size === 0) ephemerals.delete(ownerSession)
+    if (ownedPaths?.size === 0) ephemeralsBySession.delete(ownerSession)
   }
   znodes.remove(handle)
 }
@@ -90,9 +90,9 @@ function takeOut({ znodes, ephemerals }: ZnodeTree, handle: ZnodeHandle): void {
 export const getParentKey = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 0))
 
 /** Returns the owner as clients see it, without the marks of containers and TTL znodes (EphemeralType.java, 3.5.4). */
-export function getClientVisibleOwner(owner: bigint, replayRules: '3.4' | '3.6'): bigint {
-  if (replayRules === '3.4') return owner
-  return owner === CONTAINER_OWNER || owner >> 40n === TTL_MARK ? 0n : owner
+export function getClientVisibleOwner(ephemeralOwner: bigint, replayRules: '3.4' | '3.6'): bigint {
+  if (replayRules === '3.4') return ephemeralOwner
+  return ephemeralOwner === CONTAINER_OWNER || ephemeralOwner >> 40n === TTL_MARK ? 0n : ephemeralOwner
 }
 
 export const encodeTtlOwner = (ttlMs: bigint): bigint => (TTL_MARK << 40n) | BigInt.asUintN(40, ttlMs)

@@ -15,51 +15,51 @@ const HELD_BYTES = 16
 export type AclTable = ReadonlyMap<bigint, readonly Acl[]>
 
 /** Decodes a snapshot's znode. Its data is a view, not a copy. */
-export const snapshotZnodeToZnode = (znode: SnapshotZnode, children: number, acls: AclTable): Znode => ({
+export const snapshotZnodeToZnode = (znode: SnapshotZnode, childCount: number, acls: AclTable): Znode => ({
   ...znode.stat,
   data: znode.data,
   acl: znode.isOpen ? OPEN_ACL : acls.get(znode.aclId),
-  children,
+  children: childCount,
 })
 
 export class UnchangedZnodeStats {
-  readonly #rules: ReplayRulesVersion
-  readonly #samples: string[] = []
-  #znodes = 0
+  readonly #replayRules: ReplayRulesVersion
+  readonly #sampledPaths: string[] = []
+  #znodeCount = 0
   #dataBytes = 0
-  #ephemerals = 0
-  #bytes = 0
-  #sampleCount = 0
+  #ephemeralCount = 0
+  #heldBytes = 0
+  #nextSampleAtBytes = 0
   /** These znodes' share of the tree digest. ZooKeeper 3.4 has no digest. */
   readonly digest = new TreeDigest()
   /** The key of the first znode whose ACL is missing from the snapshot's table. */
-  withoutAcl: string | undefined
+  keyWithoutAcl: string | undefined
 
   constructor(replayRules: ReplayRulesVersion) {
-    this.#rules = replayRules
+    this.#replayRules = replayRules
   }
 
   add(znode: SnapshotZnode, acls: AclTable): void {
-    this.#znodes++
+    this.#znodeCount++
     this.#dataBytes += znode.dataBytes
-    if (znode.isOwned && getClientVisibleOwner(znode.ephemeralOwner, this.#rules) !== 0n) this.#ephemerals++
-    if (!znode.isOpen && !acls.has(znode.aclId)) this.withoutAcl ??= znode.key
-    if (this.#rules === '3.6') this.digest.add(znode.path, znode.dataSpan, znode.statSpan)
-    this.#bytes += znode.size + HELD_BYTES
-    if (this.#bytes >= this.#sampleCount) {
-      this.#samples.push(znodeKeyToPath(znode.key))
-      this.#sampleCount = this.#bytes + SAMPLE_BYTES
+    if (znode.isOwned && getClientVisibleOwner(znode.ephemeralOwner, this.#replayRules) !== 0n) this.#ephemeralCount++
+    if (!znode.isOpen && !acls.has(znode.aclId)) this.keyWithoutAcl ??= znode.key
+    if (this.#replayRules === '3.6') this.digest.add(znode.path, znode.dataSpan, znode.statSpan)
+    this.#heldBytes += znode.size + HELD_BYTES
+    if (this.#heldBytes >= this.#nextSampleAtBytes) {
+      this.#sampledPaths.push(znodeKeyToPath(znode.key))
+      this.#nextSampleAtBytes = this.#heldBytes + SAMPLE_BYTES
     }
   }
 
   get totals(): ZnodeTotals {
-    return { znodes: this.#znodes, dataBytes: this.#dataBytes, ephemerals: this.#ephemerals }
+    return { znodes: this.#znodeCount, dataBytes: this.#dataBytes, ephemerals: this.#ephemeralCount }
   }
 
   /** Cuts the paths into ranges that take about `maxBytes` bytes each to hold. */
-  cuts(maxBytes: number): string[] {
-    const sampledPaths = this.#samples.toSorted()
-    const rangeCount = Math.ceil(this.#bytes / maxBytes)
+  cuts(maxRangeBytes: number): string[] {
+    const sampledPaths = this.#sampledPaths.toSorted()
+    const rangeCount = Math.ceil(this.#heldBytes / maxRangeBytes)
     const boundaryPaths = Array.from({ length: Math.max(rangeCount - 1, 0) }, (_, index) =>
       sampledPaths.at(Math.floor(((index + 1) * sampledPaths.length) / rangeCount)),
     )

@@ -33,19 +33,19 @@ const SESSION_TIMEOUT_MS = 30_000
 
 /** Collects znodes in any order, and encodes a snapshot with the sessions that own them. */
 export class SnapshotBuilder {
-  readonly #acls = new AclIdTable()
-  readonly #sessions = new Set<bigint>()
+  readonly #aclIds = new AclIdTable()
+  readonly #ownerSessionIds = new Set<bigint>()
   readonly #znodes: { readonly order: string; readonly bytes: Buffer }[] = []
 
   add(key: string, znode: Omit<Znode, 'children'>): void {
-    if (znode.ephemeralOwner !== 0n) this.#sessions.add(znode.ephemeralOwner)
+    if (znode.ephemeralOwner !== 0n) this.#ownerSessionIds.add(znode.ephemeralOwner)
     // Sorting the slash first gives the order in which servers write: depth first.
-    this.#znodes.push({ order: key.replaceAll('/', '\0'), bytes: encodeZnode(key, znode, this.#acls) })
+    this.#znodes.push({ order: key.replaceAll('/', '\0'), bytes: encodeZnode(key, znode, this.#aclIds) })
   }
 
   *encode(): Generator<Buffer> {
     const chunkWriter = new Chunks()
-    yield* chunkWriter.take(head(this.#acls, [...this.#sessions]))
+    yield* chunkWriter.take(head(this.#aclIds, [...this.#ownerSessionIds]))
     for (const { bytes } of this.#znodes.sort((a, b) => (a.order < b.order ? -1 : 1))) yield* chunkWriter.take(bytes)
     yield* chunkWriter.take(END)
     yield* chunkWriter.take(sealed(chunkWriter.checksum()))
@@ -96,16 +96,16 @@ function head(aclIds: AclIdTable, sessionIds: readonly bigint[] = []): Buffer {
   ])
 }
 
-function encodeSession(id: bigint): Buffer {
+function encodeSession(sessionId: bigint): Buffer {
   const bytes = Buffer.alloc(12)
-  bytes.writeBigUInt64BE(id)
+  bytes.writeBigUInt64BE(sessionId)
   bytes.writeInt32BE(SESSION_TIMEOUT_MS, 8)
   return bytes
 }
 
-function encodeAcl(id: bigint, aclEntries: readonly Acl[]): Buffer {
+function encodeAcl(aclId: bigint, aclEntries: readonly Acl[]): Buffer {
   const header = Buffer.alloc(12)
-  header.writeBigInt64BE(id)
+  header.writeBigInt64BE(aclId)
   header.writeInt32BE(aclEntries.length, 8)
   return Buffer.concat([
     header,
@@ -144,15 +144,15 @@ function encodeZnode(key: string, znode: Omit<Znode, 'children'>, aclIds: AclIdT
   return bytes
 }
 
-function time(bytes: Buffer, offset: number, ms: number): void {
-  bytes.writeInt32BE(Math.floor(ms / 0x1_0000_0000), offset)
-  bytes.writeUInt32BE(((ms % 0x1_0000_0000) + 0x1_0000_0000) % 0x1_0000_0000, offset + 4)
+function time(bytes: Buffer, offset: number, timeMs: number): void {
+  bytes.writeInt32BE(Math.floor(timeMs / 0x1_0000_0000), offset)
+  bytes.writeUInt32BE(((timeMs % 0x1_0000_0000) + 0x1_0000_0000) % 0x1_0000_0000, offset + 4)
 }
 
 /** Joins small pieces, and computes the checksum. */
 class Chunks {
-  #buffers: Buffer[] = []
-  #bytes = 0
+  #pendingPieces: Buffer[] = []
+  #pendingBytes = 0
   #sum = 1
 
   checksum(): number {
@@ -160,15 +160,15 @@ class Chunks {
   }
 
   *take(piece: Buffer): Generator<Buffer> {
-    this.#buffers.push(piece)
-    this.#bytes += piece.length
+    this.#pendingPieces.push(piece)
+    this.#pendingBytes += piece.length
     this.#sum = adler32(piece, 0, piece.length, this.#sum)
-    if (this.#bytes >= CHUNK_BYTES) yield* this.rest()
+    if (this.#pendingBytes >= CHUNK_BYTES) yield* this.rest()
   }
 
   *rest(): Generator<Buffer> {
-    if (this.#bytes > 0) yield Buffer.concat(this.#buffers)
-    this.#buffers = []
-    this.#bytes = 0
+    if (this.#pendingBytes > 0) yield Buffer.concat(this.#pendingPieces)
+    this.#pendingPieces = []
+    this.#pendingBytes = 0
   }
 }

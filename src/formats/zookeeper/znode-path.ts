@@ -14,13 +14,13 @@ export function listAncestors(path: ByteString): readonly ByteString[] {
   return parentSegments.map((_, index) => `/${parentSegments.slice(0, index + 1).join('/')}`)
 }
 
-export const isAtOrBelow = (path: ByteString, root: ByteString): boolean =>
-  path === root || root === '/' || path.startsWith(`${root}/`)
+export const isAtOrBelow = (path: ByteString, subtreeRoot: ByteString): boolean =>
+  path === subtreeRoot || subtreeRoot === '/' || path.startsWith(`${subtreeRoot}/`)
 
 /** True if the path or one of its ancestors below the root is in the set. */
-export function isAtOrBelowAny(path: ByteString, roots: ReadonlySet<ByteString>): boolean {
-  if (roots.size === 0) return false
+export function isAtOrBelowAny(path: ByteString, subtreeRoots: ReadonlySet<ByteString>): boolean {
+  if (subtreeRoots.size === 0) return false
   for (let prefixEnd = path.length; prefixEnd > 0; prefixEnd = path.lastIndexOf('/', prefixEnd - 1))
-    if (roots.has(path.slice(0, prefixEnd))) return true
+    if (subtreeRoots.has(path.slice(0, prefixEnd))) return true
   return false
 }

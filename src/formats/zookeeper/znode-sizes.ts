@@ -5,7 +5,7 @@ import type { TxnBody } from './transaction.ts'
 /** The znode with most data. */
 export interface LargestZnode {
   readonly key: ByteString
-  readonly bytes: number
+  readonly dataBytes: number
 }
 
 /**
@@ -14,15 +14,15 @@ export interface LargestZnode {
 const largeZnodeBytes = 16 * 1024
 
 export class LargestZnodeTracker {
-  readonly #sizes = new Map<ByteString, number>()
-  #largestSmall = 0
+  readonly #dataBytesByKey = new Map<ByteString, number>()
+  #largestSmallBytes = 0
 
   /** Reads `key` only if the znode is tracked, because snapshots decode it on demand. */
   add(znode: { readonly key: ByteString; readonly dataBytes: number }): void {
     const { dataBytes } = znode
-    if (dataBytes <= this.#largestSmall) return
-    if (dataBytes < largeZnodeBytes) this.#largestSmall = dataBytes
-    this.#sizes.set(znode.key, dataBytes)
+    if (dataBytes <= this.#largestSmallBytes) return
+    if (dataBytes < largeZnodeBytes) this.#largestSmallBytes = dataBytes
+    this.#dataBytesByKey.set(znode.key, dataBytes)
   }
 
   /**
@@ -30,18 +30,18 @@ export class LargestZnodeTracker {
    * again.
    */
   apply(change: TxnBody): void {
-    if (change.kind === 'multi' && !change.changes.some(({ kind }) => kind === 'error'))
-      for (const subChange of change.changes) this.apply(subChange)
-    if (change.kind === 'delete') this.#sizes.delete(change.path.latin1())
+    if (change.kind === 'multi' && !change.subChanges.some(({ kind }) => kind === 'error'))
+      for (const subChange of change.subChanges) this.apply(subChange)
+    if (change.kind === 'delete') this.#dataBytesByKey.delete(change.path.latin1())
     if (change.kind !== 'create' && change.kind !== 'setData') return
     const [key, dataBytes] = [change.path.latin1(), change.data?.length ?? 0]
-    if (this.#sizes.has(key)) this.#sizes.set(key, dataBytes)
+    if (this.#dataBytesByKey.has(key)) this.#dataBytesByKey.set(key, dataBytes)
     else this.add({ key, dataBytes })
   }
 
   get largest(): LargestZnode {
-    let largest: LargestZnode = { key: '', bytes: 0 }
-    for (const [key, bytes] of this.#sizes) if (bytes > largest.bytes) largest = { key, bytes }
+    let largest: LargestZnode = { key: '', dataBytes: 0 }
+    for (const [key, dataBytes] of this.#dataBytesByKey) if (dataBytes > largest.dataBytes) largest = { key, dataBytes }
     return largest
   }
 }

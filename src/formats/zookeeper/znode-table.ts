@@ -42,16 +42,16 @@ const TIMES = [STAT_FIELD_OFFSETS.ctime, STAT_FIELD_OFFSETS.mtime]
 
 export class ZnodeTable {
   readonly #arena = new ByteArena()
-  readonly #index = new PathIndex()
+  readonly #pathIndex = new PathIndex()
   readonly #acls = new AclIdTable()
   /** The arena address of each handle. 0 means that the handle is free. */
-  #places = new Uint32Array(1024)
-  #handles = 1
+  #addressByHandle = new Uint32Array(1024)
+  #nextHandle = 1
   readonly #freeHandles: ZnodeHandle[] = []
-  #keyBytes = Buffer.allocUnsafeSlow(1024)
+  #keyBuffer = Buffer.allocUnsafeSlow(1024)
 
   get size(): number {
-    return this.#index.size
+    return this.#pathIndex.size
   }
 
   /** The key of a znode whose ACL is unknown. */
@@ -61,12 +61,12 @@ export class ZnodeTable {
   }
 
   *handles(): Generator<ZnodeHandle> {
-    for (let handle = 1; handle < this.#handles; handle++) if (this.#places[handle] !== 0) yield handle
+    for (let handle = 1; handle < this.#nextHandle; handle++) if (this.#addressByHandle[handle] !== 0) yield handle
   }
 
   /** An exclusive upper bound for all handles. */
   get handlesEnd(): number {
-    return this.#handles
+    return this.#nextHandle
   }
 
   find(bytes: Uint8Array, pathStart: number, pathEnd: number): ZnodeHandle {
@@ -74,7 +74,7 @@ export class ZnodeTable {
   }
 
   #find(bytes: Uint8Array, pathStart: number, pathEnd: number, pathHash: number): ZnodeHandle {
-    const pathIndex = this.#index
+    const pathIndex = this.#pathIndex
     for (let slot = pathIndex.first(pathHash); ; slot = pathIndex.next(slot)) {
       const handle = pathIndex.number(slot)
       if (handle === 0) return 0
@@ -103,8 +103,8 @@ export class ZnodeTable {
    */
   addFound(znode: SnapshotZnode, acls: ReadonlyMap<bigint, readonly Acl[]>): ZnodeHandle {
     const pathHash = hashPath(znode.bytes, znode.pathStart, znode.pathEnd)
-    const oldHandle = this.#find(znode.bytes, znode.pathStart, znode.pathEnd, pathHash)
-    if (oldHandle !== 0) this.remove(oldHandle)
+    const duplicateHandle = this.#find(znode.bytes, znode.pathStart, znode.pathEnd, pathHash)
+    if (duplicateHandle !== 0) this.remove(duplicateHandle)
     const handle = this.#new(znode.path, znode.dataSpan, pathHash)
     const { bytes, start } = this.#at(handle)
     copy(znode.bytes, znode.statStart, znode.statStart + PERSISTED_STAT_BYTES, bytes, start)
@@ -118,9 +118,9 @@ export class ZnodeTable {
 
   remove(handle: ZnodeHandle): void {
     const { bytes, start, end } = this.path(handle)
-    this.#index.remove(handle, hashPath(bytes, start, end))
-    this.#arena.release(this.#places[handle] ?? 0, this.#get(handle, CAPACITY))
-    this.#places[handle] = 0
+    this.#pathIndex.remove(handle, hashPath(bytes, start, end))
+    this.#arena.release(this.#addressByHandle[handle] ?? 0, this.#get(handle, CAPACITY))
+    this.#addressByHandle[handle] = 0
     this.#freeHandles.push(handle)
   }
 
@@ -215,8 +215,8 @@ export class ZnodeTable {
   /** Replaces the data. The stat changes only if `statUpdate` is given. */
   setData(handle: ZnodeHandle, data: ByteSpan | null, statUpdate?: Modified): void {
     const neededBytes = PATH + this.#get(handle, PATH_LENGTH) + (data?.length ?? 0)
-    const capacity = this.#get(handle, CAPACITY)
-    if (neededBytes > capacity || neededBytes < capacity / 2) this.#move(handle, neededBytes)
+    const capacityBytes = this.#get(handle, CAPACITY)
+    if (neededBytes > capacityBytes || neededBytes < capacityBytes / 2) this.#move(handle, neededBytes)
     this.#set(handle, DATA_LENGTH, data ? data.length : -1)
     const { bytes, end } = this.path(handle)
     if (data) copy(data.bytes, data.start, data.end, bytes, end)
@@ -227,34 +227,34 @@ export class ZnodeTable {
   }
 
   #new(path: ByteSpan, data: ByteSpan | null, pathHash: number): ZnodeHandle {
-    const handle = this.#freeHandles.pop() ?? this.#handles++
-    if (handle >= this.#places.length) {
-      const oldAddresses = this.#places
-      this.#places = new Uint32Array(2 * oldAddresses.length)
-      this.#places.set(oldAddresses)
+    const handle = this.#freeHandles.pop() ?? this.#nextHandle++
+    if (handle >= this.#addressByHandle.length) {
+      const oldAddresses = this.#addressByHandle
+      this.#addressByHandle = new Uint32Array(2 * oldAddresses.length)
+      this.#addressByHandle.set(oldAddresses)
     }
-    const capacity = roundUpToSizeClass(PATH + path.length + (data?.length ?? 0))
-    this.#places[handle] = this.#arena.take(capacity)
+    const capacityBytes = roundUpToSizeClass(PATH + path.length + (data?.length ?? 0))
+    this.#addressByHandle[handle] = this.#arena.take(capacityBytes)
     const { bytes, start } = this.#at(handle)
     this.#set(handle, CHILDREN, 0)
     this.#set(handle, PATH_LENGTH, path.length)
     this.#set(handle, DATA_LENGTH, data ? data.length : -1)
-    this.#set(handle, CAPACITY, capacity)
+    this.#set(handle, CAPACITY, capacityBytes)
     copy(path.bytes, path.start, path.end, bytes, start + PATH)
     if (data) copy(data.bytes, data.start, data.end, bytes, start + PATH + path.length)
-    this.#index.add(handle, pathHash)
+    this.#pathIndex.add(handle, pathHash)
     return handle
   }
 
   /** Moves everything but the data to a piece of at least `minBytes` bytes. */
   #move(handle: ZnodeHandle, minBytes: number): void {
     const newCapacity = roundUpToSizeClass(minBytes)
-    const oldAddress = this.#places[handle] ?? 0
+    const oldAddress = this.#addressByHandle[handle] ?? 0
     const oldCapacity = this.#get(handle, CAPACITY)
     const { bytes, start } = this.#at(handle)
     const pathEnd = this.path(handle).end
     const newAddress = this.#arena.take(newCapacity)
-    this.#places[handle] = newAddress
+    this.#addressByHandle[handle] = newAddress
     bytes.copy(this.#at(handle).bytes, this.#arena.start(newAddress), start, pathEnd)
     this.#set(handle, CAPACITY, newCapacity)
     this.#arena.release(oldAddress, oldCapacity)
@@ -266,47 +266,47 @@ export class ZnodeTable {
 
   /** Encodes a key into a shared buffer. The result is valid until the next call. */
   #spanOf(key: string): ByteSpan {
-    if (key.length > this.#keyBytes.length) this.#keyBytes = Buffer.allocUnsafeSlow(2 * key.length)
-    return new ByteSpan(this.#keyBytes, 0, this.#keyBytes.write(key, 'latin1'))
+    if (key.length > this.#keyBuffer.length) this.#keyBuffer = Buffer.allocUnsafeSlow(2 * key.length)
+    return new ByteSpan(this.#keyBuffer, 0, this.#keyBuffer.write(key, 'latin1'))
   }
 
   #isAt(handle: ZnodeHandle, bytes: Uint8Array, start: number, end: number): boolean {
     const storedPath = this.path(handle)
     if (storedPath.length !== end - start) return false
     // Compare from the end, because sibling paths begin with the same bytes.
-    for (let pathIndex = storedPath.end - 1, bytesIndex = end - 1; bytesIndex >= start; pathIndex--, bytesIndex--) {
-      if (storedPath.bytes[pathIndex] !== bytes[bytesIndex]) return false
+    for (let storedIndex = storedPath.end - 1, bytesIndex = end - 1; bytesIndex >= start; storedIndex--, bytesIndex--) {
+      if (storedPath.bytes[storedIndex] !== bytes[bytesIndex]) return false
     }
     return true
   }
 
   #at(handle: ZnodeHandle): { readonly bytes: Buffer; readonly start: number } {
-    const address = this.#places[handle] ?? 0
+    const address = this.#addressByHandle[handle] ?? 0
     return { bytes: this.#arena.block(address).bytes, start: this.#arena.start(address) }
   }
 
   #block(handle: ZnodeHandle): ArenaBlock {
-    return this.#arena.block(this.#places[handle] ?? 0)
+    return this.#arena.block(this.#addressByHandle[handle] ?? 0)
   }
 
   #field(handle: ZnodeHandle, fieldOffset: number): number {
-    return this.#arena.start(this.#places[handle] ?? 0) + fieldOffset
+    return this.#arena.start(this.#addressByHandle[handle] ?? 0) + fieldOffset
   }
 
   #get(handle: ZnodeHandle, fieldOffset: number): number {
     return this.#block(handle).view.getInt32(this.#field(handle, fieldOffset))
   }
 
-  #set(handle: ZnodeHandle, fieldOffset: number, value: number): void {
-    this.#block(handle).view.setInt32(this.#field(handle, fieldOffset), value)
+  #set(handle: ZnodeHandle, fieldOffset: number, intValue: number): void {
+    this.#block(handle).view.setInt32(this.#field(handle, fieldOffset), intValue)
   }
 
   #getLong(handle: ZnodeHandle, fieldOffset: number): bigint {
     return this.#block(handle).view.getBigUint64(this.#field(handle, fieldOffset))
   }
 
-  #setLong(handle: ZnodeHandle, fieldOffset: number, value: bigint): void {
-    this.#block(handle).view.setBigUint64(this.#field(handle, fieldOffset), value)
+  #setLong(handle: ZnodeHandle, fieldOffset: number, longValue: bigint): void {
+    this.#block(handle).view.setBigUint64(this.#field(handle, fieldOffset), longValue)
   }
 
   #setTime(handle: ZnodeHandle, fieldOffset: number, timeMs: number): void {

@@ -9,9 +9,9 @@ export const parseZooCfg = (text: string): ZooSettings =>
   new Map([...parseProperties(text)].map(([key, value]) => [trimLikeJava(key), trimLikeJava(value)]))
 
 const trimLikeJava = (text: string): string => {
-  const isKept = (character: string) => character > ' '
+  const isNonBlank = (character: string) => character > ' '
   const characters = [...text]
-  return characters.slice(characters.findIndex(isKept), characters.findLastIndex(isKept) + 1).join('')
+  return characters.slice(characters.findIndex(isNonBlank), characters.findLastIndex(isNonBlank) + 1).join('')
 }
 
 export interface ZooCfgServer {
@@ -45,16 +45,16 @@ export function parseZooCfgServers(settings: ZooSettings): readonly ZooCfgServer
       const [, clientHost, clientPort] = /^(?:(.+):)?(\d+)$/.exec(clientAddress.trim()) ?? []
       const roleSuffix = /:(observer|participant)\b/i.test(peerText) ? '' : ':participant'
       const [, quorumPort = 0, electionPort = 0] = /^(?:\[[^\]]*\]|[^:]*):(\d+)(?::(\d+))?/.exec(peerText) ?? []
-      const id = Number(key.slice('server.'.length))
-      const weight = Number(settings.get(`weight.${id}`) ?? 1)
+      const serverId = Number(key.slice('server.'.length))
+      const weight = Number(settings.get(`weight.${serverId}`) ?? 1)
       return {
         line: `${key}=${peerText.trim()}${roleSuffix}${clientPort ? `;${clientHost ?? '0.0.0.0'}:${clientPort}` : ''}`,
-        id,
+        id: serverId,
         host: normalizeHost(/^(\[[^\]]*\]|[^:]*)/.exec(peerText)?.[0] ?? ''),
         quorumPort: Number(quorumPort),
         electionPort: Number(electionPort),
         isObserver: /:observer\b/i.test(peerText),
-        group: groupByServerId.get(id) ?? 0,
+        group: groupByServerId.get(serverId) ?? 0,
         weight: Number.isSafeInteger(weight) ? weight : 1,
         clientHost: clientHost && normalizeHost(clientHost),
         clientPort: clientPort === undefined ? undefined : Number(clientPort),

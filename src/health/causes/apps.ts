@@ -52,7 +52,7 @@ const tasksFailingRule: DiagnosisRule = {
     return [...Map.groupBy(recentFailures, ({ message }) => message)].map(([failureMessage, sameFailures]) => {
       const hostsText = formatShortList([...new Set(sameFailures.map(({ host }) => host))])
       return {
-        says: `The last task of ${formatShortList(sameFailures.map(({ app }) => app))} failed on ${hostsText}: "${failureMessage}".`,
+        says: `The last task of ${formatShortList(sameFailures.map(({ appId }) => appId))} failed on ${hostsText}: "${failureMessage}".`,
         next: newestBackupId ? [suggest`see whether the app was changed:  dcosctl apps diff ${newestBackupId}`] : [],
       }
     })
@@ -77,14 +77,14 @@ const appsUnhealthyRule: DiagnosisRule = {
 export const deploymentStuckRule: DiagnosisRule = {
   id: 'deployment-stuck',
   find: ({ apps }) =>
-    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, lastGoodBackup: goodBackup }) => {
+    (getQueryValueIfAnswered(apps)?.stuck ?? []).map(({ id, since, apps: appIds, why, lastGoodBackup: backupId }) => {
       const unhealthyIds = appIds.filter(appId => getQueryValueIfAnswered(apps)?.unhealthy.includes(appId))
       const reason =
         why ?? (unhealthyIds.length > 0 && `instances of ${formatShortList(unhealthyIds)} are missing or unhealthy`)
       return {
-        says: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${goodBackup ? ` The last backup before it is ${goodBackup}.` : ''}`,
+        says: `The deployment of ${formatShortList(appIds)} has been stuck since ${formatUtcMinute(since)}${reason ? `: ${reason}` : ''}.${backupId ? ` The last backup before it is ${backupId}.` : ''}`,
         next: [
-          ...(goodBackup ? [suggest`see what was changed:  dcosctl apps diff ${goodBackup}`] : []),
+          ...(backupId ? [suggest`see what was changed:  dcosctl apps diff ${backupId}`] : []),
           suggest`roll it back:  dcosctl apps cancel ${id}`,
           suggest`then look again:  dcosctl status`,
         ],
@@ -123,12 +123,12 @@ export const backupShrunkRule = {
 const appsLostEarlierRule: DiagnosisRule = {
   id: 'apps-lost-earlier',
   find({ apps, backup }) {
-    const now = getQueryValueIfAnswered(apps)?.all
+    const live = getQueryValueIfAnswered(apps)?.all
     const { apps: newest, appsBefore: before, shrunk } = getQueryValueIfAnswered(backup) ?? {}
-    if (shrunk || !newest || !before || now === undefined || now < newest.count || now >= before.count) return []
+    if (shrunk || !newest || !before || live === undefined || live < newest.count || live >= before.count) return []
     return [
       {
-        says: `Marathon has ${now} of the ${before.count} apps that it had in backup ${before.backup}. The newest backup lacks the rest, too.`,
+        says: `Marathon has ${live} of the ${before.count} apps that it had in backup ${before.backup}. The newest backup lacks the rest, too.`,
         next: [
           suggest`see what is missing:  dcosctl backup diff ${before.backup}`,
           suggest`or, if that is meant, take a backup:  dcosctl backup`,

@@ -22,12 +22,12 @@ import type { HealthCheckResult } from '../health-check.ts'
 import type { RunningStepsAndOutdatedAgents } from '../steps-and-outdated-agents.ts'
 
 /** Evidence from one node. `clockSkew` is the minimum and maximum number of seconds that its clock is ahead of ours. */
-export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly clockSkew?: readonly [number, number] }
+export type NodeEvidenceWithClockOffset = NodeDiagnostics & { readonly skewSeconds?: readonly [number, number] }
 
 /** The run that holds the lock. */
 export interface RunEvidence extends Pick<DiagnosedCause, 'says' | 'next'> {
   /** Set if no process executes it, so that services which fail now do so by themselves. */
-  readonly paused?: {
+  readonly pausedRun?: {
     /** The nodes on which the run may have stopped services on purpose. */
     readonly mayHaveStopped: readonly NodeName[] | 'all'
     /** Replaces `next` if a failing service was diagnosed. */
@@ -53,23 +53,23 @@ export interface ClusterEvidence extends ClusterQueryResults, Omit<HostEvidence,
   /** The last failed task of each unhealthy app. */
   readonly taskFailures?: readonly TaskFailure[] | undefined
   /** A master whose etcd says that it is not healthy. */
-  readonly unhealthyEtcd?: NodeName | undefined
+  readonly unhealthyEtcdNode?: NodeName | undefined
   readonly frameworks?: RegisteredFrameworks | undefined
   /** The name of the run that holds the lock, if a process is still executing it. */
-  readonly activeRun?: string | undefined
+  readonly activeRunName?: string | undefined
   readonly steps?: RunningStepsAndOutdatedAgents['steps']
   readonly behind?: RunningStepsAndOutdatedAgents['behind'] | undefined
   readonly localHost: {
-    readonly host: string
+    readonly hostName: string
     /** The schedule of backups in the cluster file. */
-    readonly cron: string | undefined
-    readonly hasStore: boolean
+    readonly backupCron: string | undefined
+    readonly hasBackupStore: boolean
   }
   /** The number of znodes in ZooKeeper. */
   readonly znodes?: number | undefined
   readonly zxid?: string | undefined
   /** The znode counts of ZooKeeper's members, compared with each other. */
-  readonly comparison?: MemberComparisonResult | undefined
+  readonly memberComparison?: MemberComparisonResult | undefined
   /** The outcome of the last backup on this host. */
   readonly lastTry?: LastBackupRecord['ended'] | undefined
 }
@@ -116,7 +116,7 @@ export const findUnhealthyUnits = (evidence: HostEvidence, symptoms: ReadonlySet
   )
 
 export function mayRunHaveStopped({ run }: HostEvidence, node: NodeName): boolean {
-  const stoppedNodes = run?.paused?.mayHaveStopped ?? []
+  const stoppedNodes = run?.pausedRun?.mayHaveStopped ?? []
   return stoppedNodes === 'all' || stoppedNodes.includes(node)
 }
 

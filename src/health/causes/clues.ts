@@ -40,14 +40,14 @@ export async function findChangesOfSickNodes(
   if (queriedNodes.length === 0) return []
   const sickNodes = new Set(causes.flatMap(({ nodes }) => nodes))
   const isSilent = (node: NodeName) => listMasterNames(ctx).includes(node) && !liveMasters.includes(node)
-  const comparisons = await Promise.all(
+  const nodeComparisons = await Promise.all(
     [...new Set([...queriedNodes, ...liveMasters])].map(node =>
       findNodeChanges(ctx, node, peer => queriedNodes.includes(node) && !sickNodes.has(peer) && !isSilent(peer)).catch(
         () => undefined,
       ),
     ),
   )
-  return comparisons.filter(comparison => comparison !== undefined)
+  return nodeComparisons.filter(comparison => comparison !== undefined)
 }
 
 export const hasNewBlockingRule = (comparisons: readonly NodeComparison[]): boolean =>
@@ -66,7 +66,7 @@ export function addChangesToCauses(
     .toSorted((a, b) => isOwn(b) - isOwn(a))
     .flatMap(({ changes, ...comparison }) => changes.map(change => ({ ...comparison, change })))
     .filter(
-      ({ change, ...origin }) => !change.isExpected && (isOwn(origin) || ['firewall', 'network'].includes(change.kind)),
+      ({ change, ...source }) => !change.isExpected && (isOwn(source) || ['firewall', 'network'].includes(change.kind)),
     )
   const groups = [...Map.groupBy(nodeChanges, ({ change, peer }) => describeFactChange(change, peer ?? undefined))]
   const entries = groups.map(([changeText, sameChanges]) => {
@@ -94,8 +94,8 @@ export function addChangesToCauses(
       : [suggest`if that rule is a mistake, remove it:  ${buildSudoExecCommand(nodes, splitCommand(removal))}`],
   )
   const diffHint = shown.length < entries.length ? [suggest`see all that has changed:  dcosctl node diff ${node}`] : []
-  const extended = { ...cause, changes: shown.map(({ line }) => line), next: [...removals, ...cause.next, ...diffHint] }
-  return causes.map(listedCause => (listedCause === cause ? extended : listedCause))
+  const newCause = { ...cause, changes: shown.map(({ line }) => line), next: [...removals, ...cause.next, ...diffHint] }
+  return causes.map(listedCause => (listedCause === cause ? newCause : listedCause))
 }
 
 const vagueCauseIds: readonly string[] = [
@@ -131,7 +131,7 @@ export async function findRecentErrors(
   const topPeerErrors = peerErrors.flatMap(errors => errors.slice(0, 1)).toSorted((a, b) => b.count - a.count)
   return [...topPeerErrors.slice(0, 1), ...ownErrors]
     .slice(0, 2)
-    .map(({ node, program, count, quote }) => `${node}, ${program}, ${formatCount(count, 'time')}: "${quote}"`)
+    .map(({ node, program, count, excerpt }) => `${node}, ${program}, ${formatCount(count, 'time')}: "${excerpt}"`)
 }
 
 /** Returns none if the node can't be asked. */
@@ -140,13 +140,13 @@ async function fetchRecentErrors(
   node: NodeName,
   args: readonly string[],
 ): Promise<readonly (RecentError & { readonly node: NodeName })[]> {
-  const options = { purpose: 'reading its recent errors', args, timeoutMs: 10_000, maxBytes: 1024 * 1024 }
+  const options = { purpose: 'reading its recent errors', args, timeoutMs: 10_000, maxOutputBytes: 1024 * 1024 }
   const output = await runAsRootOnNode(ctx, node, recentErrorsScript, { ...options, runAs: 'root-if-allowed' }).catch(
     () => '',
   )
   if (output === '') return []
-  const [record] = await readNodeRecords(ctx, node)
-  const healthySecondsAgo = record ? (Date.now() - Date.parse(record.at)) / 1000 : Number.POSITIVE_INFINITY
+  const [nodeRecord] = await readNodeRecords(ctx, node)
+  const healthySecondsAgo = nodeRecord ? (Date.now() - Date.parse(nodeRecord.at)) / 1000 : Number.POSITIVE_INFINITY
   return parseRecentErrors(output, healthySecondsAgo, await getRedactor(ctx)).map(error => ({ ...error, node }))
 }
 

@@ -29,20 +29,20 @@ export async function collectNodeEvidence(
   areServicesHealthy: Promise<boolean> | false = false,
 ): Promise<NodeEvidenceWithClockOffset> {
   await ctx.hosts.host(node)
-  const skipsServices = await Promise.race([areServicesHealthy, pause(maxAnswerDelayMs, false, { ref: false })])
+  const shouldSkipServices = await Promise.race([areServicesHealthy, pause(maxAnswerDelayMs, false, { ref: false })])
   const queriedAtSeconds = Date.now() / 1000
-  const script = buildNodeDiagnosticsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node), skipsServices)
+  const script = buildNodeDiagnosticsScript(getClusterKindAdapter(ctx).getServiceLayout(ctx, node), shouldSkipServices)
   const output = await runAsRootOnNode(ctx, node, script, {
     purpose: 'looking for causes',
     runAs: 'root-if-allowed',
     timeoutMs: 30_000,
-    maxBytes: 4 * 1024 * 1024,
+    maxOutputBytes: 4 * 1024 * 1024,
   })
   const answeredAtSeconds = Date.now() / 1000
   const diagnostics = parseNodeDiagnostics(output, /^journal /m.test(output) ? await getRedactor(ctx) : () => '')
   return diagnostics.now === undefined
     ? diagnostics
-    : { ...diagnostics, clockSkew: [diagnostics.now - answeredAtSeconds, diagnostics.now + 1 - queriedAtSeconds] }
+    : { ...diagnostics, skewSeconds: [diagnostics.now - answeredAtSeconds, diagnostics.now + 1 - queriedAtSeconds] }
 }
 
 /** Read once, since a secret may come from a command that asks the operator. */
@@ -62,10 +62,10 @@ export async function collectTaskFailures(
   appsSummary: AppsSummary | undefined,
 ): Promise<readonly TaskFailure[]> {
   if (!appsSummary?.unhealthy.length) return []
-  const failures = await fetchLastTaskFailures((await findMarathonLeader(ctx)).marathon)
-  if (failures.length === 0) return []
+  const taskFailures = await fetchLastTaskFailures((await findMarathonLeader(ctx)).marathon)
+  if (taskFailures.length === 0) return []
   const redact = await getRedactor(ctx)
-  return failures.map(failure => ({ ...failure, message: toQuote([redact(failure.message.slice(0, 10_000))]) }))
+  return taskFailures.map(failure => ({ ...failure, message: toQuote([redact(failure.message.slice(0, 10_000))]) }))
 }
 
 const maxNodes = 50
@@ -107,11 +107,11 @@ const lowSpaceBytes = 1024 ** 3
 
 /** Returns agents whose disk was full when this command logged in, or nearly full in the last recorded usage. */
 async function findAgentsLowOnSpace({ file, atLogin }: ClusterContext): Promise<readonly NodeName[]> {
-  const lastReading = (await freeSpaceHistoryFile.read(process.env, file.cluster.name)).at(-1)
-  const lowSpaceNodes = Object.entries(lastReading?.free ?? {}).flatMap(([nodeAndMount, freeBytes]) => {
+  const lastFreeSpaceReading = (await freeSpaceHistoryFile.read(process.env, file.cluster.name)).at(-1)
+  const lowSpaceNodes = Object.entries(lastFreeSpaceReading?.free ?? {}).flatMap(([nodeAndMount, freeBytes]) => {
     const [node = '', mount = ''] = nodeAndMount.split(' ')
     return freeBytes < lowSpaceBytes && /^\/($|var)/.test(mount) ? [node] : []
   })
-  const fullNodes = [...(atLogin ?? [])].flatMap(([node, { status }]) => (status.hasFullDisk ? [node] : []))
-  return [...fullNodes, ...lowSpaceNodes].filter(node => !file.masters.some(({ name }) => name === node))
+  const fullDiskNodes = [...(atLogin ?? [])].flatMap(([node, { status }]) => (status.hasFullDisk ? [node] : []))
+  return [...fullDiskNodes, ...lowSpaceNodes].filter(node => !file.masters.some(({ name }) => name === node))
 }

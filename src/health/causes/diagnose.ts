@@ -42,9 +42,9 @@ const noAnswerYetRule: DiagnosisRule = {
     const nodes = masters.flatMap(({ name, version, zookeeper, mesos, marathon }) =>
       [version, zookeeper, mesos, marathon].some(isPending) ? [name] : [],
     )
-    const others = Object.entries({ ZooKeeper: lock, Mesos: agents, Marathon: apps, 'The store': backup })
+    const services = Object.entries({ ZooKeeper: lock, Mesos: agents, Marathon: apps, 'The store': backup })
     const pendingNames =
-      nodes.length > 0 ? nodes : others.flatMap(([name, answer]) => (isPending(answer) ? [name] : [])).slice(0, 1)
+      nodes.length > 0 ? nodes : services.flatMap(([name, answer]) => (isPending(answer) ? [name] : [])).slice(0, 1)
     const message = `${formatShortList(pendingNames)} ${pendingNames.length > 1 ? 'have' : 'has'} not answered yet.`
     return pendingNames.length === 0 ? [] : [{ nodes, says: message, next: [] }]
   },
@@ -56,17 +56,17 @@ const createUnexplainedSymptomsRule = (
 ): DiagnosisRule<HostEvidence> => ({
   id: unexplainedCauseId,
   find(evidence, openSymptoms) {
-    const checkRemedies = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
+    const checkFixes = (evidence.failedChecks ?? []).flatMap(({ remedy }) =>
       remedy && !pointsToOverview(remedy) ? [remedy] : [],
     )
-    const symptoms = [...findSymptoms(evidence)].filter(([symptom, message]) => openSymptoms.has(symptom) && message)
-    return [...Map.groupBy(symptoms, ([, symptomText = '']) => symptomText)].map(([says, sameTextEntries]) => {
+    const openEntries = [...findSymptoms(evidence)].filter(([symptom, message]) => openSymptoms.has(symptom) && message)
+    return [...Map.groupBy(openEntries, ([, symptomText = '']) => symptomText)].map(([message, sameTextEntries]) => {
       const symptoms = sameTextEntries.map(([symptom]) => symptom)
       const nodes = [...new Set(symptoms.flatMap(symptom => symptom.split(':').slice(1)))].filter(node =>
         evidence.nodes.has(node),
       )
-      const next = checkRemedies.length > 0 ? checkRemedies : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
-      return { says, nodes, next, explains: symptoms }
+      const fixes = checkFixes.length > 0 ? checkFixes : [suggestLogs(evidence, nodes) ?? "read the servers' logs"]
+      return { says: message, nodes, next: fixes, explains: symptoms }
     })
   },
 })
@@ -113,7 +113,7 @@ export const allDiagnosisRuleIds: ReadonlySet<string> = new Set([
 /** Applies rules in turn. Each sees only the symptoms that earlier ones have left unexplained. */
 function startDiagnosis<E extends HostEvidence>(evidence: E) {
   const openSymptoms = new Set(findSymptoms(evidence).keys())
-  const explain = (symptoms: readonly Symptom[]): readonly Symptom[] => {
+  const markExplained = (symptoms: readonly Symptom[]): readonly Symptom[] => {
     const directSymptoms = symptoms.filter(symptom => openSymptoms.has(symptom))
     const explainedSymptoms = new Set([
       ...directSymptoms,
@@ -128,7 +128,7 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
         nodes,
         says: toSentence(says),
         next,
-        explains: explain(explains),
+        explains: markExplained(explains),
       })),
     )
 
@@ -137,13 +137,13 @@ function startDiagnosis<E extends HostEvidence>(evidence: E) {
     const { run } = evidence
     const ofHosts = apply(baseRules)
     if (!run) return ofHosts
-    if (!run.paused) return [...toDiagnosedCauses(activeRunCauseId, [run]), ...ofHosts]
+    if (!run.pausedRun) return [...toDiagnosedCauses(activeRunCauseId, [run]), ...ofHosts]
     const isStoppedByRun = ({ state, node }: UnhealthyUnit) => state === 'stopped' && mayRunHaveStopped(evidence, node)
     const stoppedUnits = findUnhealthyUnits(evidence, openSymptoms).filter(isStoppedByRun)
-    explain(stoppedUnits.map(({ symptom }) => symptom))
+    markExplained(stoppedUnits.map(({ symptom }) => symptom))
     // What explains no symptom may be just what the run is repairing, such as lost data.
     const causes = [...ofHosts, ...apply(ifPaused).filter(cause => cause.explains.length > 0 || explainsFailure(cause))]
-    const runSuggestions = causes.some(explainsFailure) ? run.paused.nextAfterCause : run.next
+    const runSuggestions = causes.some(explainsFailure) ? run.pausedRun.nextAfterCause : run.next
     return [...causes, ...toDiagnosedCauses(activeRunCauseId, [{ says: run.says, next: runSuggestions }])]
   }
 
@@ -165,7 +165,7 @@ export function diagnoseCluster(evidence: ClusterEvidence): readonly DiagnosedCa
 }
 
 type EnsembleEvidence = HostEvidence &
-  Pick<ClusterEvidence, 'backup' | 'comparison' | 'znodes' | 'zxid' | 'steps' | 'activeRun'>
+  Pick<ClusterEvidence, 'backup' | 'memberComparison' | 'znodes' | 'zxid' | 'steps' | 'activeRunName'>
 
 export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly DiagnosedCause[] {
   const { apply, diagnoseBesideRun, addFailedChecks } = startDiagnosis(evidence)
@@ -177,8 +177,8 @@ export function diagnoseEnsemble(evidence: EnsembleEvidence): readonly Diagnosed
 }
 
 /** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */
-export const toDiagnosedCauses = (id: string, causes: readonly CauseFoundByRule[]): readonly DiagnosedCause[] =>
-  causes.map(({ says, next, nodes = [] }) => ({ id, nodes, says: toSentence(says), next, explains: [] }))
+export const toDiagnosedCauses = (causeId: string, causes: readonly CauseFoundByRule[]): readonly DiagnosedCause[] =>
+  causes.map(({ says, next, nodes = [] }) => ({ id: causeId, nodes, says: toSentence(says), next, explains: [] }))
 
 /**
  * Turns a message into a sentence with a full stop. Only known first words are capitalized, so that node names keep

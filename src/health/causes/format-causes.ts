@@ -24,8 +24,8 @@ export const wrapChange = (changeText: string, columns = defaultWrapColumns): re
 
 /** Nodes with the same cause share a sentence. */
 function toSentences(causes: readonly DiagnosedCause[]): readonly string[] {
-  const merged = mergeNodeProblems(causes.map(({ nodes, says }) => ({ node: nodes.join(', '), message: says })))
-  return merged.length === causes.length ? causes.map(({ says }) => says) : merged.map(text => `${text}.`)
+  const mergedTexts = mergeNodeProblems(causes.map(({ nodes, says }) => ({ node: nodes.join(', '), message: says })))
+  return mergedTexts.length === causes.length ? causes.map(({ says }) => says) : mergedTexts.map(text => `${text}.`)
 }
 
 export const formatCauseSentences = (causes: readonly DiagnosedCause[]): readonly string[] =>

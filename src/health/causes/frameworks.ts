@@ -21,7 +21,7 @@ const frameworkDisconnected: DiagnosisRule = {
       return openSymptoms.has('frameworks') ? [{ nodes: [marathonLeader], says, next, explains: ['frameworks'] }] : []
     }
     const disconnectedNames = otherFrameworks
-      .filter(({ canLaunch, runningTasks, name }) => !canLaunch && (runningTasks > 0 || name === 'metronome'))
+      .filter(({ canLaunchTasks, runningTasks, name }) => !canLaunchTasks && (runningTasks > 0 || name === 'metronome'))
       .map(({ name }) => sanitizeName(name))
     if (disconnectedNames.length === 0) return []
     return [

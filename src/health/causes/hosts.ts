@@ -22,23 +22,23 @@ import {
 const zookeeperDiskFull: DiagnosisRule<HostEvidence> = {
   id: 'zookeeper-disk-full',
   find(evidence) {
-    const fullDisks = listInspectedNodes(evidence).flatMap(({ node, rootFreeBytes, fullDisks, units }) =>
+    const fullZookeeperDisks = listInspectedNodes(evidence).flatMap(({ node, rootFreeBytes, fullDisks, units }) =>
       fullDisks
         .filter(({ hasZookeeper, lacksInodes }) => hasZookeeper && !lacksInodes)
         .map(disk => ({ node, rootFreeBytes, units, ...disk })),
     )
-    if (fullDisks.length === 0) return []
-    const nodes = [...new Set(fullDisks.map(({ node }) => node))]
-    const foreignFileNotes = fullDisks.flatMap(({ node, foreignFiles }) => {
+    if (fullZookeeperDisks.length === 0) return []
+    const fullDiskNodes = [...new Set(fullZookeeperDisks.map(({ node }) => node))]
+    const foreignFileNotes = fullZookeeperDisks.flatMap(({ node, foreignFiles }) => {
       const files = foreignFiles.map(({ path, bytes, owner }) => `${basename(path)} (${formatBytes(bytes)}, ${owner})`)
       return files.length > 0 ? [` Not ZooKeeper's on ${node}: ${formatShortList(files)}.`] : []
     })
     return [
       {
-        nodes,
-        says: `ZooKeeper's disk is full on ${formatFullList(nodes)}.${foreignFileNotes.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
-        next: fullDisks.map(suggestFreeingSpace),
-        explains: nodes.map((node): Symptom => `zookeeper:${node}`),
+        nodes: fullDiskNodes,
+        says: `ZooKeeper's disk is full on ${formatFullList(fullDiskNodes)}.${foreignFileNotes.join('')} With room it starts by itself. Delete nothing in version-2: that is its data.`,
+        next: fullZookeeperDisks.map(suggestFreeingSpace),
+        explains: fullDiskNodes.map((node): Symptom => `zookeeper:${node}`),
       },
     ]
   },
@@ -90,12 +90,12 @@ const diskFull: DiagnosisRule<HostEvidence> = {
 export const noLoginRule: DiagnosisRule<HostEvidence> = {
   id: 'no-login',
   find({ nodes }, openSymptoms) {
-    const refusals = [...nodes].flatMap(([node, answer]) =>
+    const loginRefusals = [...nodes].flatMap(([node, answer]) =>
       'value' in answer || !answer.noLogin || !openSymptoms.has(`login:${node}`) ? [] : [{ node, ...answer }],
     )
     const replaceNodeName = (refusalText: string, node: string, replacement: string) =>
       refusalText.replaceAll(/[\w.-]*\w/g, word => (word === node ? replacement : word))
-    const refusalsByMessage = Map.groupBy(refusals, ({ node, trouble }) => replaceNodeName(trouble, node, ''))
+    const refusalsByMessage = Map.groupBy(loginRefusals, ({ node, trouble }) => replaceNodeName(trouble, node, ''))
     return [...refusalsByMessage.values()].map((sameRefusals): CauseFoundByRule => {
       const refusingNodes = sameRefusals.map(({ node }) => node)
       const [{ node = '', trouble = '' } = {}] = sameRefusals
@@ -137,14 +137,14 @@ const clock: DiagnosisRule<HostEvidence> = {
   find(evidence) {
     const inspectedNodes = listInspectedNodes(evidence)
     // Our own clock may be wrong, so compare with the median of the masters' clocks.
-    const masterOffsets = inspectedNodes.flatMap(({ node, clockSkew }) =>
-      clockSkew && evidence.masters.some(({ name }) => name === node) ? [clockSkew] : [],
+    const masterClockSkews = inspectedNodes.flatMap(({ node, skewSeconds }) =>
+      skewSeconds && evidence.masters.some(({ name }) => name === node) ? [skewSeconds] : [],
     )
     const median =
-      masterOffsets.length % 2 === 1
-        ? masterOffsets.toSorted(([a], [b]) => a - b)[masterOffsets.length >> 1]
+      masterClockSkews.length % 2 === 1
+        ? masterClockSkews.toSorted(([a], [b]) => a - b)[masterClockSkews.length >> 1]
         : undefined
-    return inspectedNodes.flatMap(({ node, clockSkew, units }): CauseFoundByRule[] => {
+    return inspectedNodes.flatMap(({ node, skewSeconds: clockSkew, units }): CauseFoundByRule[] => {
       const skewSeconds = clockSkew && median ? Math.max(clockSkew[0] - median[1], median[0] - clockSkew[1]) : 0
       const blocksZookeeper = units.some(({ service, log }) => service === 'zookeeper' && logShowsUnsyncedClock(log))
       if (!blocksZookeeper && skewSeconds < maxClockOffsetSeconds) return []

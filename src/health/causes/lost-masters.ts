@@ -26,18 +26,18 @@ export const mastersLostRule: DiagnosisRule = {
   id: 'masters-lost',
   find(evidence) {
     const { masters } = evidence
-    const nodes = masters.flatMap(({ name, version }) => ('trouble' in version && version.isReplaced ? [name] : []))
-    if (masters.length - nodes.length >= getQuorumSize(masters.length)) return []
-    const replacedText = `${formatFullList(nodes)} ${nodes.length === 1 ? 'is not the machine that it was' : 'are not the machines that they were'}`
+    const replaced = masters.flatMap(({ name, version }) => ('trouble' in version && version.isReplaced ? [name] : []))
+    if (masters.length - replaced.length >= getQuorumSize(masters.length)) return []
+    const replacedText = `${formatFullList(replaced)} ${replaced.length === 1 ? 'is not the machine that it was' : 'are not the machines that they were'}`
     return [
       {
-        nodes,
+        nodes: replaced,
         says: `${replacedText}: a new host key, no DC/OS, or another cluster id. Too few masters are left to run the cluster.`,
         next: [
           suggest`if they were lost and replaced; it shows a plan first:  dcosctl recover latest`,
           'else compare the cluster file with the machines: masters, cluster.id',
         ],
-        explains: listClusterSymptoms(evidence, nodes),
+        explains: listClusterSymptoms(evidence, replaced),
       },
     ]
   },
@@ -46,12 +46,12 @@ export const mastersLostRule: DiagnosisRule = {
 export const recoveryUnfinishedRule: DiagnosisRule = {
   id: 'recovery-unfinished',
   find(evidence) {
-    const nodes = listInspectedNodes(evidence).flatMap(({ node, isHeld }) => (isHeld ? [node] : []))
-    if (nodes.length === 0) return []
-    const message = `A recovery that was abandoned keeps services stopped on ${formatFullList(nodes)}, since their data may not be back.`
+    const heldNodes = listInspectedNodes(evidence).flatMap(({ node, isHeld }) => (isHeld ? [node] : []))
+    if (heldNodes.length === 0) return []
+    const message = `A recovery that was abandoned keeps services stopped on ${formatFullList(heldNodes)}, since their data may not be back.`
     return [
       {
-        nodes,
+        nodes: heldNodes,
         says: message,
         next: [suggest`start a new one:  dcosctl recover latest`],
         explains: listClusterSymptoms(evidence, []),
@@ -65,22 +65,22 @@ export const recoveryUnfinishedRule: DiagnosisRule = {
  * minutes, and then can't be asked. If all logs are empty, Mesos starts a new one by itself.
  */
 function findEmptyLogsWithoutMajority(evidence: ClusterEvidence): readonly NodeName[] {
-  const emptyNodes = listInspectedNodes(evidence).flatMap(({ node, hasEmptyReplicatedLog }) =>
+  const emptyLogMasters = listInspectedNodes(evidence).flatMap(({ node, hasEmptyReplicatedLog }) =>
     hasEmptyReplicatedLog ? [node] : [],
   )
-  const otherCount = evidence.masters.length - emptyNodes.length
-  return otherCount === 0 || canRecoverEmptyReplicatedLogs(otherCount, evidence.masters.length) ? [] : emptyNodes
+  const otherCount = evidence.masters.length - emptyLogMasters.length
+  return otherCount === 0 || canRecoverEmptyReplicatedLogs(otherCount, evidence.masters.length) ? [] : emptyLogMasters
 }
 
 export const replicatedLogsLostRule: DiagnosisRule = {
   id: 'replicated-logs-lost',
   find(evidence) {
-    const nodes = evidence.lostLogs.length > 0 ? evidence.lostLogs : findEmptyLogsWithoutMajority(evidence)
-    if (nodes.length === 0) return []
+    const lostLogMasters = evidence.lostLogs.length > 0 ? evidence.lostLogs : findEmptyLogsWithoutMajority(evidence)
+    if (lostLogMasters.length === 0) return []
     return [
       {
-        nodes,
-        says: `Mesos has no majority: ${describeLostReplicatedLogs(nodes)}.`,
+        nodes: lostLogMasters,
+        says: `Mesos has no majority: ${describeLostReplicatedLogs(lostLogMasters)}.`,
         next: [
           restoreReplicatedLogsSuggestion,
           suggest`or, if they were installed again, also etcd and the users:  dcosctl recover latest`,

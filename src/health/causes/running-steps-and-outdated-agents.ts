@@ -6,12 +6,12 @@ import { suggestForRunningStep } from '../../cluster/context/step-advice.ts'
 import { formatRunningStep, reportStepSilenceAfterSeconds } from '../../cluster/discovery/running-steps.ts'
 import type { ClusterEvidence, DiagnosisRule } from './cause.ts'
 
-export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' | 'activeRun'>> = {
+export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' | 'activeRunName'>> = {
   id: 'step-running',
-  find: ({ steps = [], activeRun }) =>
+  find: ({ steps = [], activeRunName }) =>
     steps
       // Skip steps that their run is still monitoring, unless they have stopped producing output.
-      .filter(({ run, silentSeconds = 0 }) => run !== activeRun || silentSeconds >= reportStepSilenceAfterSeconds)
+      .filter(({ run, silentSeconds = 0 }) => run !== activeRunName || silentSeconds >= reportStepSilenceAfterSeconds)
       .map(step => ({
         nodes: [step.node],
         says: `The step ${formatRunningStep(step)}`,
@@ -24,18 +24,18 @@ export const stepStillRunningRule: DiagnosisRule<Pick<ClusterEvidence, 'steps' |
 export const outdatedAgentsRule: DiagnosisRule = {
   id: 'agents-behind',
   find: ({ behind = [] }) =>
-    [...Map.groupBy(behind, ({ version }) => version)].map(([agentVersion, agents]) => {
-      const nodes = agents.map(({ node }) => node)
-      const masterVersion = agents[0]?.ofMasters
-      const hasOrHave = nodes.length === 1 ? 'has' : 'have'
-      const runsOrRun = nodes.length === 1 ? 'runs' : 'run'
+    [...Map.groupBy(behind, ({ version }) => version)].map(([agentVersion, outdatedAgents]) => {
+      const agentNames = outdatedAgents.map(({ node }) => node)
+      const masterVersion = outdatedAgents[0]?.ofMasters
+      const hasOrHave = agentNames.length === 1 ? 'has' : 'have'
+      const runsOrRun = agentNames.length === 1 ? 'runs' : 'run'
       const differenceText =
         agentVersion === masterVersion
           ? `${hasOrHave} another configuration than the masters`
           : `${runsOrRun} DC/OS ${agentVersion}, and the masters ${masterVersion}`
       return {
-        nodes,
-        says: `${formatShortList(nodes)} ${differenceText}`,
+        nodes: agentNames,
+        says: `${formatShortList(agentNames)} ${differenceText}`,
         next: [suggest`upgrade the nodes that are behind; all others are skipped:  dcosctl upgrade`],
       }
     }),

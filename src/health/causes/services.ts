@@ -87,18 +87,18 @@ const zookeeperStandalone = ruleForUnits(
 const zookeeperTlsRefused: DiagnosisRule<HostEvidence> = {
   id: 'zookeeper-tls',
   find({ masters }, openSymptoms) {
-    const refusals = masters.flatMap(({ name, zookeeper }) =>
+    const tlsRefusals = masters.flatMap(({ name, zookeeper }) =>
       'trouble' in zookeeper && zookeeper.remedy !== undefined && openSymptoms.has(`zookeeper:${name}`)
-        ? [{ name, trouble: zookeeper.trouble, remedy: zookeeper.remedy }]
+        ? [{ name, errorText: zookeeper.trouble, remedy: zookeeper.remedy }]
         : [],
     )
-    return [...Map.groupBy(refusals, ({ remedy }) => String(remedy)).values()].map(sameRefusals => {
+    return [...Map.groupBy(tlsRefusals, ({ remedy }) => String(remedy)).values()].map(sameRefusals => {
       const nodes = sameRefusals.map(({ name }) => name)
-      const othersText = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
+      const otherNodesText = nodes.length > 1 ? `. The same goes for ${formatShortList(nodes.slice(1))}` : ''
       const symptoms = nodes.map(node => `zookeeper:${node}` as const)
       return {
         nodes,
-        says: `${sameRefusals[0]?.trouble}${othersText}`,
+        says: `${sameRefusals[0]?.errorText}${otherNodesText}`,
         next: sameRefusals.slice(0, 1).map(({ remedy }) => remedy),
         explains: symptoms,
       }
@@ -200,13 +200,13 @@ export const serviceCauseRules: readonly DiagnosisRule[] = [
 
 export const zookeeperMembersDisagreeRule = {
   id: 'members-disagree',
-  find({ comparison }: Pick<ClusterEvidence, 'comparison'>): readonly CauseFoundByRule[] {
-    if (!comparison || !hasDivergedMembers(comparison)) return []
+  find({ memberComparison }: Pick<ClusterEvidence, 'memberComparison'>): readonly CauseFoundByRule[] {
+    if (!memberComparison || !hasDivergedMembers(memberComparison)) return []
     return [
       {
-        nodes: findDivergedMembers(comparison),
-        says: `ZooKeeper's members disagree: ${formatDisagreement(comparison)}.`,
-        next: [suggestDisagreementFix(comparison, comparison.leader)],
+        nodes: findDivergedMembers(memberComparison),
+        says: `ZooKeeper's members disagree: ${formatDisagreement(memberComparison)}.`,
+        next: [suggestDisagreementFix(memberComparison, memberComparison.leader)],
       },
     ]
   },

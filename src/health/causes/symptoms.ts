@@ -52,7 +52,7 @@ export function findSymptoms(evidence: Evidence): ReadonlyMap<Symptom, string | 
     textBySymptom.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
   for (const node of missing)
     textBySymptom.set(`agent:${node}`, `${node} is in the cluster file, but Mesos does not list it`)
-  for (const [node, answer] of evidence.nodes) if ('trouble' in answer && answer.noLogin) note(`login:${node}`, answer)
+  for (const [node, result] of evidence.nodes) if ('trouble' in result && result.noLogin) note(`login:${node}`, result)
   return textBySymptom
 }
 
@@ -68,31 +68,31 @@ export function areMastersHealthy(masters: HostEvidence['masters']): boolean {
  */
 export function findDependentSymptoms(symptom: Symptom, evidence: HostEvidence): readonly Symptom[] {
   const { masters } = evidence
-  const [rootKind, node] = symptom.split(':')
-  const listWaiting = (
+  const [rootKind, symptomNode] = symptom.split(':')
+  const listBlocked = (
     service: string,
     symptomKind: 'zookeeper' | 'mesos' | 'marathon',
-    isMeant: (node: string) => boolean,
+    isAffected: (node: string) => boolean,
   ) =>
     listInspectedNodes(evidence).flatMap(({ node, units }): Symptom[] =>
-      isMeant(node) && units.some(unit => unit.service === service && ['running', 'restarting'].includes(unit.state))
+      isAffected(node) && units.some(unit => unit.service === service && ['running', 'restarting'].includes(unit.state))
         ? [`${symptomKind}:${node}`]
         : [],
     )
   if (rootKind === 'zookeeper') {
     const isOut = !hasZookeeperQuorum(evidence)
-    const isMeant = (otherNode: string) => isOut || otherNode === node
+    const isMeant = (otherNode: string) => isOut || otherNode === symptomNode
     const nodeLacksQuorum = (otherNode: string) =>
       masters.some(({ name, zookeeper }) => name === otherNode && 'trouble' in zookeeper && zookeeper.lacksQuorum)
-    const rest: Symptom[] = isOut ? [...listWaiting('zookeeper', 'zookeeper', nodeLacksQuorum), 'agents', 'apps'] : []
-    return [...listWaiting('mesosMaster', 'mesos', isMeant), ...listWaiting('marathon', 'marathon', isMeant), ...rest]
+    const others: Symptom[] = isOut ? [...listBlocked('zookeeper', 'zookeeper', nodeLacksQuorum), 'agents', 'apps'] : []
+    return [...listBlocked('mesosMaster', 'mesos', isMeant), ...listBlocked('marathon', 'marathon', isMeant), ...others]
   }
   if (rootKind === 'mesos' && !hasLeader(evidence, 'mesos')) {
     const awaitsMajority = (otherNode: string) =>
       masters.some(({ name, mesos }) => name === otherNode && mesos && 'value' in mesos)
     return [
-      ...listWaiting('mesosMaster', 'mesos', awaitsMajority),
-      ...listWaiting('marathon', 'marathon', () => true),
+      ...listBlocked('mesosMaster', 'mesos', awaitsMajority),
+      ...listBlocked('marathon', 'marathon', () => true),
       'agents',
       'apps',
     ]

@@ -30,21 +30,21 @@ type UnitRule = (unit: FailedUnit, evidence: HostEvidence) => CauseFoundByRule |
 
 /** @param getFailureKey units with the same key are reported as one cause */
 export const ruleForUnits = (
-  id: string,
+  ruleId: string,
   services: readonly DiagnosedServiceName[],
   find: UnitRule,
   getFailureKey: (unit: UnhealthyUnit) => string = ({ node }) => node,
 ): DiagnosisRule<HostEvidence> => ({
-  id,
+  id: ruleId,
   find(evidence, openSymptoms) {
     const matchingUnits = findUnhealthyUnits(evidence, openSymptoms).filter(
       unit => services.includes(unit.service) && find({ ...unit, nodes: [unit.node] }, evidence),
     )
-    return [...Map.groupBy(matchingUnits, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(group => {
-      const nodes = group.map(({ node }) => node)
-      const [worstUnit] = group.toSorted((a, b) => (b.exit?.count ?? 0) - (a.exit?.count ?? 0))
+    return [...Map.groupBy(matchingUnits, unit => `${unit.service} ${getFailureKey(unit)}`).values()].flatMap(units => {
+      const nodes = units.map(({ node }) => node)
+      const [worstUnit] = units.toSorted((a, b) => (b.exit?.exitCount ?? 0) - (a.exit?.exitCount ?? 0))
       const cause = worstUnit && find({ ...worstUnit, nodes, label: formatServiceOnNodes(worstUnit, nodes) }, evidence)
-      return cause ? [{ nodes, explains: group.map(({ symptom }) => symptom), ...cause }] : []
+      return cause ? [{ nodes, explains: units.map(({ symptom }) => symptom), ...cause }] : []
     })
   },
 })
@@ -59,8 +59,8 @@ export function getServiceFailure({ node, service }: UnhealthyUnit, { masters }:
 const quote = (logText: string | undefined): string => (logText === undefined ? '' : `: "${logText}"`)
 
 /** Returns how a process ended and its last words, to follow what its unit does. */
-const describeExit = ({ exitText, count, quote: logText }: ProcessExit): string =>
-  ` (${exitText}${count > 1 ? `, ${count} restarts` : ''})${quote(logText)}`
+const describeExit = ({ exitText, exitCount, excerpt: logText }: ProcessExit): string =>
+  ` (${exitText}${exitCount > 1 ? `, ${exitCount} restarts` : ''})${quote(logText)}`
 
 const stopped: UnitRule = (failedUnit, { now }) => {
   const { state, label, seconds, node, unit, exit, log } = failedUnit
@@ -82,13 +82,13 @@ const stopped: UnitRule = (failedUnit, { now }) => {
  * Reports a service that can't start because another process has its port. Suggests killing that process instead of
  * stopping its unit, which may be Docker's or sshd's.
  */
-const portTaken: UnitRule = ({ label, node, log, takenBy }) =>
-  takenBy !== undefined &&
+const portTaken: UnitRule = ({ label, node, log, portHolder }) =>
+  portHolder !== undefined &&
   logShowsPortInUse(log) && {
-    says: `${label} can't start: process ${takenBy.pid} (${takenBy.name}) has its port ${takenBy.port}.`,
+    says: `${label} can't start: process ${portHolder.pid} (${portHolder.name}) has its port ${portHolder.port}.`,
     next: [
-      suggest`see what that is:  ${buildSudoExecCommand([node], shell`systemctl status ${takenBy.pid}`)}`,
-      suggest`then, if nobody needs it, end it:  ${buildSudoExecCommand([node], shell`kill ${takenBy.pid}`)}`,
+      suggest`see what that is:  ${buildSudoExecCommand([node], shell`systemctl status ${portHolder.pid}`)}`,
+      suggest`then, if nobody needs it, end it:  ${buildSudoExecCommand([node], shell`kill ${portHolder.pid}`)}`,
     ],
   }
 
@@ -102,8 +102,8 @@ const failing: UnitRule = (unit, evidence) => {
   if (state !== 'restarting' && !exit && (log === undefined || isStarting(unit))) return false
   const failureText = !exit
     ? 'fails each time it starts'
-    : exit.count > 1
-      ? `fails each time it starts (${exit.exitText}, ${exit.count} restarts)`
+    : exit.exitCount > 1
+      ? `fails each time it starts (${exit.exitText}, ${exit.exitCount} restarts)`
       : `ended ${formatRoughDuration(exit.secondsAgo)} ago (${exit.exitText}), and systemd starts it again`
   const noLeaderSuffix = service === 'mesosMaster' && hasNoMesosLeader(evidence) ? ' No Mesos master leads.' : ''
   return { says: `${label} ${failureText}${quote(log)}.${noLeaderSuffix}`, next: [suggestReadingLog(unit, nodes)] }
@@ -159,22 +159,22 @@ const unitFailing: DiagnosisRule = {
   id: unitFailingCauseId,
   find(evidence) {
     const symptoms = findSymptoms(evidence)
-    const failures = listInspectedNodes(evidence)
+    const unitFailures = listInspectedNodes(evidence)
       .filter(({ node, isHeld }) => !isHeld && !symptoms.has(`zookeeper:${node}`))
       .flatMap(({ node, failingUnits = [] }) => failingUnits.map(unit => ({ ...unit, node })))
       .filter(({ node, isStopped }) => !(isStopped && mayRunHaveStopped(evidence, node)))
-    const failuresByKey = Map.groupBy(failures, ({ unit, isStopped, exit }) =>
-      [unit, isStopped, getLogWithoutNumbers({ log: exit?.quote })].join(' '),
+    const failuresByKey = Map.groupBy(unitFailures, ({ unit, isStopped, exit }) =>
+      [unit, isStopped, getLogWithoutNumbers({ log: exit?.excerpt })].join(' '),
     )
     return [...failuresByKey.values()].flatMap(([firstFailure, ...otherFailures]) => {
       if (!firstFailure) return []
       const { unit, isStopped, exit } = firstFailure
-      const nodes = [firstFailure, ...otherFailures].map(({ node }) => node)
-      const start = suggest`start it:  ${buildSudoExecCommand(nodes, shell`systemctl start --no-block ${unit}`)}`
+      const failingNodes = [firstFailure, ...otherFailures].map(({ node }) => node)
+      const start = suggest`start it:  ${buildSudoExecCommand(failingNodes, shell`systemctl start --no-block ${unit}`)}`
       return {
-        nodes,
-        says: `${unit} on ${formatShortList(nodes)} ${isStopped ? 'is stopped' : 'fails each time it starts'}${exit ? describeExit(exit) : ''}.`,
-        next: [...(exit ? [suggestReadingLog(firstFailure, nodes)] : []), ...(isStopped ? [start] : [])],
+        nodes: failingNodes,
+        says: `${unit} on ${formatShortList(failingNodes)} ${isStopped ? 'is stopped' : 'fails each time it starts'}${exit ? describeExit(exit) : ''}.`,
+        next: [...(exit ? [suggestReadingLog(firstFailure, failingNodes)] : []), ...(isStopped ? [start] : [])],
       }
     })
   },
@@ -182,7 +182,7 @@ const unitFailing: DiagnosisRule = {
 
 const etcdUnhealthy: DiagnosisRule = {
   id: 'etcd-unhealthy',
-  find({ unhealthyEtcd: node }) {
+  find({ unhealthyEtcdNode: node }) {
     if (node === undefined) return []
     const message = `etcd on ${node} reports that it is not healthy: it has an alarm, or no leader.`
     const suggestions = [suggest`see its alarms:  ${buildSudoExecCommand([node], shell`${etcdctlPath} alarm list`)}`]

@@ -12,10 +12,10 @@ import type { CauseFoundByRule, ClusterEvidence, DiagnosisRule } from './cause.t
 export const mixedMasterVersionsRule: DiagnosisRule = {
   id: 'half-upgraded',
   find({ masters }) {
-    const versions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
-    versions.delete('unknown')
-    const message = `The masters run different versions: ${[...versions].toSorted().join(' and ')}.`
-    return versions.size > 1 ? [{ says: message, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
+    const masterVersions = new Set(masters.flatMap(({ version }) => getQueryValueIfAnswered(version) ?? []))
+    masterVersions.delete('unknown')
+    const message = `The masters run different versions: ${[...masterVersions].toSorted().join(' and ')}.`
+    return masterVersions.size > 1 ? [{ says: message, next: [suggest`finish the upgrade:  dcosctl upgrade`] }] : []
   },
 }
 
@@ -23,7 +23,7 @@ const storeUnusable: DiagnosisRule = {
   id: 'store-unusable',
   find({ backup, localHost }) {
     if ('value' in backup || backup.isPending) return []
-    if (!localHost.hasStore)
+    if (!localHost.hasBackupStore)
       return [{ says: 'There are no backups: the cluster file has no store.', next: storeSetupSuggestions }]
     return [
       {
@@ -36,8 +36,8 @@ const storeUnusable: DiagnosisRule = {
   },
 }
 
-const ruleForStores = (id: string, problemKinds: readonly string[]): DiagnosisRule => ({
-  id,
+const ruleForStores = (ruleId: string, problemKinds: readonly string[]): DiagnosisRule => ({
+  id: ruleId,
   find: ({ stores }) => listStoreProblems(stores).filter(({ kind }) => problemKinds.includes(kind)),
 })
 
@@ -62,9 +62,9 @@ const twoDaysMs = 2 * 24 * 3600 * 1000
 /** Returns when the second-to-last backup was due. An upgrade may skip one backup, but two missed are a problem. */
 function getSecondLastDueTime({ localHost, nightly, now }: ClusterEvidence): number {
   const schedule = getQueryValueIfAnswered(nightly)
-  const cron = schedule?.problems.length === 0 ? schedule.cron : localHost.cron
-  const dueAt = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
-  return dueAt?.getTime() ?? now.getTime() - twoDaysMs
+  const cron = schedule?.problems.length === 0 ? schedule.cron : localHost.backupCron
+  const secondLastDueAt = cron === undefined ? undefined : getPreviousCronRuns({ text: cron }, 2, now).at(-1)
+  return secondLastDueAt?.getTime() ?? now.getTime() - twoDaysMs
 }
 
 /** True if the main store has lost backups or lacks those of another store. A new backup doesn't fix that. */
@@ -81,13 +81,13 @@ const backupMissing: DiagnosisRule = {
       const outdatedMessage = "The newest backup can't restore everything."
       return newest.isOutdated ? [{ says: outdatedMessage, next: [suggest`take a new backup:  dcosctl backup`] }] : []
     }
-    const hostText = newest && newest.host !== localHost.host ? `on ${newest.host}, ` : ''
+    const otherHostPrefix = newest && newest.host !== localHost.hostName ? `on ${newest.host}, ` : ''
     const next = [
       ...(deletedHint ? [deletedHint.next] : []),
       suggest`take a backup:  dcosctl backup`,
-      hostText === '' && getQueryValueIfAnswered(nightly) === null
-        ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${localHost.cron ?? '0 4 * * *'}`
-        : suggest`then ${hostText}see why none was taken at night:  dcosctl backup schedule show`,
+      otherHostPrefix === '' && getQueryValueIfAnswered(nightly) === null
+        ? suggest`then take one every night:  sudo dcosctl backup schedule --cron ${localHost.backupCron ?? '0 4 * * *'}`
+        : suggest`then ${otherHostPrefix}see why none was taken at night:  dcosctl backup schedule show`,
     ]
     return [
       { says: newest ? `No backup since ${formatUtcMinute(newest.finished)}.` : 'There is no good backup.', next },

@@ -42,12 +42,12 @@ export const backupPossibleHealthCheck: HealthCheck = {
         : { well: true, saw: 'under the lock in ZooKeeper', wanted }
     const lockRefusal = isZookeeperRefusal(lockProblem) ? lockProblem : undefined
     const lockText = planOrError.lock === 'none' ? 'without a lock' : 'under the lock on the disks'
-    const finding = { saw: lockRefusal ? `${lockText}; ${lockRefusal.message}` : lockText, wanted }
+    const texts = { saw: lockRefusal ? `${lockText}; ${lockRefusal.message}` : lockText, wanted }
     if (lockRefusal instanceof AuthFailedError)
-      return { ...finding, well: false, severity: 'warning', wanted: 'a login that works', remedy: lockRefusal.remedy }
-    if (planOrError.lock !== 'none') return { ...finding, well: true }
-    const remedy = findErrorSuggestion(lockRefusal)
-    return { ...finding, well: false, severity: 'note', ...(remedy !== undefined && { remedy }) }
+      return { ...texts, well: false, severity: 'warning', wanted: 'a login that works', remedy: lockRefusal.remedy }
+    if (planOrError.lock !== 'none') return { ...texts, well: true }
+    const suggestion = findErrorSuggestion(lockRefusal)
+    return { ...texts, well: false, severity: 'note', ...(suggestion !== undefined && { remedy: suggestion }) }
   },
 }
 
@@ -66,13 +66,13 @@ async function describeRefusedBackup(
   error: DcosctlError,
 ): Promise<HealthFinding> {
   const canUseApi = await planBackup(ctx, probeLock, 'api').then(Boolean, () => false)
-  const remedy = findErrorSuggestion(error)
+  const suggestion = findErrorSuggestion(error)
   return {
     well: false,
     saw: `${canUseApi ? 'only with --way api' : 'no'}: ${errorMessage(error).replace(/\.$/, '')}`,
     wanted,
     ...(canUseApi && { severity: 'note' }),
-    ...(remedy !== undefined && { remedy }),
+    ...(suggestion !== undefined && { remedy: suggestion }),
   }
 }
 

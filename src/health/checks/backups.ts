@@ -19,10 +19,10 @@ import { describeZnodeLoss, getLargestZnodeTreeSize, znodesLostCauseId } from '.
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
 
 /** The finding when there is no backup. It is only a note, because `backup-fresh` already warns. */
-const noBackupFinding = (wanted: string): HealthFinding => ({
+const noBackupFinding = (expectedText: string): HealthFinding => ({
   well: false,
   saw: 'there is no backup',
-  wanted,
+  wanted: expectedText,
   remedy: suggest`take a backup:  dcosctl backup`,
   severity: 'note',
 })
@@ -63,12 +63,12 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     source: documentation,
     async ask({ damagedBackups }) {
       const newDamagedBackups = await damagedBackups()
-      const wanted = 'no damaged backup after the newest good one'
+      const expected = 'no damaged backup after the newest good one'
       const [newestDamaged] = newDamagedBackups
-      if (newestDamaged === undefined) return { well: true, saw: 'no new one is damaged', wanted }
-      const remedy = suggest`see what is damaged (dcosctl backup verify ${newestDamaged.backup}), then take a new one:  dcosctl backup`
+      if (newestDamaged === undefined) return { well: true, saw: 'no new one is damaged', wanted: expected }
+      const suggestion = suggest`see what is damaged (dcosctl backup verify ${newestDamaged.backup}), then take a new one:  dcosctl backup`
       const saw = `damaged: ${formatShortList(newDamagedBackups.map(({ backup }) => backup))} (${newestDamaged.why})`
-      return { well: false, saw, wanted, remedy }
+      return { well: false, saw, wanted: expected, remedy: suggestion }
     },
   },
   {
@@ -111,16 +111,16 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
     why: 'A master whose disk lost the end of its log votes all the same, and Mesos calls it recovered. If the other masters are lost, what is missing there is lost. The newest backup says which logs it found incomplete.',
     source: 'https://mesos.apache.org/documentation/latest/replicated-log-internals/',
     async ask({ newestBackups }) {
-      const wanted = 'none in the logs that the newest backup has read'
+      const expected = 'none in the logs that the newest backup has read'
       const [newestBackup] = await newestBackups()
-      if (!newestBackup) return noBackupFinding(wanted)
+      if (!newestBackup) return noBackupFinding(expected)
       const [firstIncompleteLog, ...otherIncompleteLogs] = getMastersWithIncompleteLogs(newestBackup.manifest)
-      if (!firstIncompleteLog) return { well: true, saw: 'none was seen', wanted }
-      const saw = [firstIncompleteLog, ...otherIncompleteLogs].map(({ from, why }) => `${from}: ${why}`).join('; ')
+      if (!firstIncompleteLog) return { well: true, saw: 'none was seen', wanted: expected }
+      const observed = [firstIncompleteLog, ...otherIncompleteLogs].map(({ from, why }) => `${from}: ${why}`).join('; ')
       return {
         well: false,
-        saw,
-        wanted,
+        saw: observed,
+        wanted: expected,
         remedy: suggest`repair them, then take a new backup:  ${formatRepairLogsCommand(firstIncompleteLog.from)}`,
       }
     },
@@ -143,7 +143,7 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const losses = findBackupShrinkage(newest.manifest, earlierManifests, maxShrinkPercent)
       const [firstLoss] = losses
       if (!firstLoss) return { well: true, saw: `${newest.backup} has as much as ${previousBackup.backup}`, wanted }
-      const remedy = suggest`see what is missing:  dcosctl backup diff ${firstLoss.before} ${newest.backup}`
+      const remedy = suggest`see what is missing:  dcosctl backup diff ${firstLoss.earlierBackup} ${newest.backup}`
       return { well: false, saw: `${newest.backup} has ${losses.map(({ says }) => says).join(', ')}`, wanted, remedy }
     },
   },
@@ -182,8 +182,8 @@ export const backupHealthChecks: readonly WithRequiredClusterFeature<HealthCheck
       const [newest] = await newestBackups()
       if (!newest) return noBackupFinding(wanted)
       if (newest.manifest.encryption !== 'none') return { well: true, saw: `${newest.backup} is encrypted`, wanted }
-      const encryptionHint = 'list your age public keys under `encryption` in the cluster file'
-      return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: encryptionHint }
+      const suggestion = 'list your age public keys under `encryption` in the cluster file'
+      return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: suggestion }
     },
   },
   {

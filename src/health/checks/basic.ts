@@ -28,13 +28,13 @@ async function checkOneVersion({ ctx, masters }: HealthCheckDataSource): Promise
   const liveDrainedNames = await mapParallel(drained, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [] : [name],
   )
-  const nodes = [...masters, ...agents.map(({ name }) => name), ...liveDrainedNames.flat()]
-  const { verdict, versions } = await compareNodeVersions({ nodes }, ctx)
+  const nodesToCompare = [...masters, ...agents.map(({ name }) => name), ...liveDrainedNames.flat()]
+  const { verdict, versionCount } = await compareNodeVersions({ nodes: nodesToCompare }, ctx)
   return {
     ...verdict,
     ...(rest !== undefined && { saw: `${verdict.saw}; ${rest}` }),
-    ...(versions === 2 && { severity: 'note' }),
-    ...(versions > 2 && { severity: 'warning' }),
+    ...(versionCount === 2 && { severity: 'note' }),
+    ...(versionCount > 2 && { severity: 'warning' }),
   }
 }
 

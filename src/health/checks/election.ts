@@ -22,11 +22,11 @@ const mastersCanLeadHealthCheck: HealthCheck = {
   why: 'A master keeps its connections and files open, so a new firewall rule or a folder that it may not write shows only at the next election. The cluster then has no leader.',
   source: 'https://mesos.apache.org/documentation/latest/high-availability/',
   async ask({ ctx, masters, election }) {
-    const { next, ...verdict } = await judgeElection(ctx, await election(), {
+    const { next, ...electionVerdict } = await judgeElection(ctx, await election(), {
       masters,
       services: listElectedServices(ctx),
     })
-    return { ...verdict, ...(next && suggestionsToRemedyFields(next)) }
+    return { ...electionVerdict, ...(next && suggestionsToRemedyFields(next)) }
   },
 }
 
@@ -54,11 +54,11 @@ const etcdRunsHealthCheck: HealthCheck = {
       return masterReport ? { node, value: masterReport.lines } : { node, trouble: errorMessage(errors.get(node)) }
     })
     const hasEtcd = getSuccessfulAnswerValues(masterAnswers).some(({ value }) => value('etcd'))
-    const failingNodes = masterAnswers.flatMap(({ node, value }) => (value && findEtcdProblem(value) ? [node] : []))
+    const etcdFailingNodes = masterAnswers.flatMap(({ node, value }) => (value && findEtcdProblem(value) ? [node] : []))
     const findingTexts = {
       saw: hasEtcd ? 'it has not crashed or stopped' : 'this cluster has no etcd',
       wanted: 'running on every master',
-      remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...failingNodes)} --since 5m`,
+      remedy: suggest`read its log:  ${buildNodeLogsCommand('etcd', ...etcdFailingNodes)} --since 5m`,
     }
     return evaluateRespondingNodes(masterAnswers, findingTexts, runLoginCheckSuggestion, findEtcdProblem)
   },

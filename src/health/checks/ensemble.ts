@@ -37,10 +37,10 @@ const perMemberCheck =
     ...checkDefaults,
     ...checkFields,
     async ask(dataSource, limit) {
-      const answers = await fetchAnswers(dataSource)
-      const allMemberFacts = getSuccessfulAnswerValues(answers)
-      const messages = { saw: allMemberFacts.length > 0 ? saw(allMemberFacts) : '', wanted, remedy: checkFields.remedy }
-      return evaluateRespondingNodes(answers, messages, suggest`see why:  dcosctl check`, memberFacts =>
+      const memberAnswers = await fetchAnswers(dataSource)
+      const allMemberFacts = getSuccessfulAnswerValues(memberAnswers)
+      const texts = { saw: allMemberFacts.length > 0 ? saw(allMemberFacts) : '', wanted, remedy: checkFields.remedy }
+      return evaluateRespondingNodes(memberAnswers, texts, suggest`see why:  dcosctl check`, memberFacts =>
         findProblem(memberFacts, limit, allMemberFacts),
       )
     },
@@ -71,9 +71,9 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     severity: 'error',
     why: "dcosctl can't back up or restore a member that it can't log in to, or whose myid, port or folders have changed.",
     async ask({ memberHosts, masters }) {
-      const saw = `${masters.length} of ${masters.length} are as in the cluster file`
+      const healthyText = `${masters.length} of ${masters.length} are as in the cluster file`
       const findingTexts = {
-        saw,
+        saw: healthyText,
         wanted: 'a login on every member, with sudo or as the user of the server',
         remedy: suggest`see the whole error:  dcosctl node exec --members --sudo -- true`,
       }
@@ -89,10 +89,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     why: 'Backups follow the running servers. Restarts, upgrades and restores are refused while zoo.cfg names other members, folders or another port.',
     async ask({ ctx, memberHosts }) {
       await memberHosts()
-      const changes = findChangedSettings(ctx)
+      const settingChanges = findChangedSettings(ctx)
       const wanted = 'the members, folders and port of the cluster file'
-      return changes
-        ? { well: false, saw: changes.summary, wanted, ...suggestionsToRemedyFields(changes.suggestions) }
+      return settingChanges
+        ? { well: false, saw: settingChanges.summary, wanted, ...suggestionsToRemedyFields(settingChanges.suggestions) }
         : { well: true, saw: 'no difference', wanted }
     },
   },
@@ -146,16 +146,16 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const voters = listZookeeperVoters(ctx)
       const criticalVoters = voters.map(({ name }) => name).filter(voterName => !hasQuorumWithout(voters, voterName))
       const voterCountText = formatCount(voters.length, 'voter')
-      const voterTexts = {
+      const findingTexts = {
         saw: `${voterCountText}, ${countTolerableFailures(voters) || 'none'} may fail`,
         wanted: '3, 5 or 7 voters',
       }
-      if (voters.length === 1) return { ...voterTexts, well: false, severity: 'note', remedy: 'add two members' }
+      if (voters.length === 1) return { ...findingTexts, well: false, severity: 'note', remedy: 'add two members' }
       if (isPlainMajority(voters))
         return voters.length % 2 === 1
-          ? { ...voterTexts, well: true }
-          : { ...voterTexts, well: false, remedy: 'add a member, or make one an observer' }
-      if (criticalVoters.length === 0) return { ...voterTexts, well: true }
+          ? { ...findingTexts, well: true }
+          : { ...findingTexts, well: false, remedy: 'add a member, or make one an observer' }
+      if (criticalVoters.length === 0) return { ...findingTexts, well: true }
       return {
         well: false,
         saw: `${voterCountText}; by their groups and weights, ${formatShortList(criticalVoters)} may not fail`,
@@ -185,7 +185,7 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
       const nearlyFullDisk = findDiskBelow(minFreePercent / 2)
       const lowSpaceDisk = nearlyFullDisk ?? findDiskBelow(minFreePercent)
       if (!lowSpaceDisk) return undefined
-      const message = `${formatBytes(lowSpaceDisk.freeKib * 1024)} free on ${lowSpaceDisk.mount}`
+      const message = `${formatBytes(lowSpaceDisk.freeKib * 1024)} free on ${lowSpaceDisk.mountPoint}`
       return nearlyFullDisk ? message : { message, severity: 'warning' }
     },
   }),
@@ -206,10 +206,10 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     saw: () => 'on every member',
     wanted: 'autopurge, or zkCleanup.sh in cron',
     remedy: suggest`add to zoo.cfg, and restart one member at a time:  autopurge.purgeInterval=1`,
-    findProblem: ({ settings, isPurgedByCron, snapshots }) =>
+    findProblem: ({ settings, isPurgedByCron, snapshotCount }) =>
       isPurgedByCron || Number(settings.get('autopurge.purgeInterval')) > 0
         ? undefined
-        : `never purged${snapshots > 10 ? ` (${snapshots} snapshots)` : ''}`,
+        : `never purged${snapshotCount > 10 ? ` (${snapshotCount} snapshots)` : ''}`,
   }),
   hostCheck({
     id: 'clock-in-sync',
@@ -266,8 +266,8 @@ export const ensembleHealthChecks: readonly WithRequiredClusterFeature<HealthChe
     why: 'A member that starts has initLimit ticks to get and load a whole snapshot. If that is too short, it never joins.',
     limit: { usual: 1024, unit: 'MB' },
     saw: hostFacts =>
-      hostFacts.some(({ snapshots }) => snapshots > 0)
-        ? `snapshots of ${formatBytes(Math.max(...hostFacts.map(host => host.snapshotBytes)))}`
+      hostFacts.some(({ snapshotCount }) => snapshotCount > 0)
+        ? `snapshots of ${formatBytes(Math.max(...hostFacts.map(memberFacts => memberFacts.snapshotBytes)))}`
         : 'no snapshot yet',
     wanted: 'less data',
     remedy: findLargeZnodesSuggestion,

@@ -20,12 +20,12 @@ const zookeeperAdminUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdm
  * @param count undefined if the journal could not be read to its end
  */
 const checkJournalCount = (
-  count: number | undefined,
-  limit: number,
+  entryCount: number | undefined,
+  maxEntries: number,
   describeCount: (count: number) => string,
 ): NodeCheckProblem => {
-  if (count === undefined) return notMeasuredWarning('what is in its journal')
-  return count > limit ? `${describeCount(count)} in 24 hours` : undefined
+  if (entryCount === undefined) return notMeasuredWarning('what is in its journal')
+  return entryCount > maxEntries ? `${describeCount(entryCount)} in 24 hours` : undefined
 }
 
 export const hostHealthChecks: readonly HealthCheck[] = [
@@ -96,7 +96,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     okText: 'no master had more than the limit',
     wanted: 'a disk that keeps up',
     remedy: suggest`see when, and what else wrote then:  ${buildNodeLogsCommand('zookeeper')} --since 24h | grep fsync-ing`,
-    findProblem: ({ slowSyncs }, limit) => checkJournalCount(slowSyncs, limit, count => `${count} slow writes`),
+    findProblem: ({ slowFsyncs }, limit) => checkJournalCount(slowFsyncs, limit, count => `${count} slow writes`),
   }),
   defineMasterHostCheck({
     id: 'zookeeper-too-large',
@@ -108,7 +108,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     okText: 'none refused in the last 24 hours',
     wanted: 'no request above jute.maxbuffer (1 MB)',
     remedy: suggest`find the large znode:  dcosctl inspect zookeeper FILE --stats`,
-    findProblem: ({ tooLarge }) => checkJournalCount(tooLarge, 0, refusedCount => `${refusedCount} refused`),
+    findProblem: ({ lenErrorCount }) => checkJournalCount(lenErrorCount, 0, refusedCount => `${refusedCount} refused`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'out-of-memory',
@@ -120,7 +120,7 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     okText: 'none in the last 24 hours',
     wanted: 'enough memory for all',
     remedy: suggest`see what was killed, on that node:  journalctl -k | grep -A 30 'invoked oom-killer'`,
-    findProblem: ({ outOfMemory }) => checkJournalCount(outOfMemory, 0, killedCount => `${killedCount} killed`),
+    findProblem: ({ oomKillCount }) => checkJournalCount(oomKillCount, 0, killedCount => `${killedCount} killed`),
   }),
   defineMasterAndAgentHostCheck({
     id: 'kernel-healthy',
@@ -132,9 +132,9 @@ export const hostHealthChecks: readonly HealthCheck[] = [
     okText: 'nothing in the last 24 hours',
     wanted: 'no blocked processes, and enough kernel memory',
     remedy: suggest`see which, on that node:  journalctl -k | grep -e 'blocked for more' -e SLUB`,
-    findProblem({ blocked, kernelMemory }) {
-      const memoryProblem = checkJournalCount(kernelMemory, 0, () => 'out of kernel memory')
-      return checkJournalCount(blocked, 0, count => `processes blocked for minutes, ${count} times`) ?? memoryProblem
+    findProblem({ hungTasks, kernelAllocFailures }) {
+      const memoryProblem = checkJournalCount(kernelAllocFailures, 0, () => 'out of kernel memory')
+      return checkJournalCount(hungTasks, 0, count => `processes blocked for minutes, ${count} times`) ?? memoryProblem
     },
   }),
 ]
@@ -151,15 +151,15 @@ export const masterLatencyHealthCheck: HealthCheck = {
   async ask({ masterHosts, ctx }, maxRoundTripMs) {
     const hostAnswers = await masterHosts()
     const liveMasters = hostAnswers.flatMap(hostAnswer => ('value' in hostAnswer ? [hostAnswer.node] : []))
-    const findProblem = ({ trips }: HostFacts, node: NodeName): NodeCheckProblem => {
+    const findProblem = ({ rttMsByMaster }: HostFacts, node: NodeName): NodeCheckProblem => {
       const peerLatencies = liveMasters
         .filter(peer => peer !== node)
-        .map(other => ({ other, ms: trips[ctx.nodes.get(other)?.address ?? other] }))
-      const slowLinks = peerLatencies.filter(({ ms }) => ms !== undefined && ms > maxRoundTripMs)
-      if (slowLinks.length > 0) return slowLinks.map(({ other, ms }) => `${ms} ms to ${other}`).join(', ')
-      const unknownLinks = peerLatencies.filter(({ ms }) => ms === undefined)
-      return unknownLinks.length > 0
-        ? notMeasuredWarning(`how far ${unknownLinks.map(({ other }) => other).join(' and ')} is`)
+        .map(peerName => ({ other: peerName, rttMs: rttMsByMaster[ctx.nodes.get(peerName)?.address ?? peerName] }))
+      const slowLinks = peerLatencies.filter(({ rttMs }) => rttMs !== undefined && rttMs > maxRoundTripMs)
+      if (slowLinks.length > 0) return slowLinks.map(({ other, rttMs }) => `${rttMs} ms to ${other}`).join(', ')
+      const unmeasuredLinks = peerLatencies.filter(({ rttMs }) => rttMs === undefined)
+      return unmeasuredLinks.length > 0
+        ? notMeasuredWarning(`how far ${unmeasuredLinks.map(({ other }) => other).join(' and ')} is`)
         : undefined
     }
     const findingTexts = {

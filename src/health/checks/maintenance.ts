@@ -66,9 +66,9 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     okText: 'the kernels and config.yaml agree',
     wanted: 'IPv6 on, or switched off in config.yaml too',
     remedy: 'set enable_ipv6 to false in config.yaml before the next upgrade, or switch IPv6 on',
-    findProblem({ lacksIpv6 }) {
-      if (lacksIpv6 === undefined) return notMeasuredWarning('if IPv6 is on')
-      return lacksIpv6 ? 'IPv6 is off, but DC/OS uses it' : undefined
+    findProblem({ lacksNeededIpv6 }) {
+      if (lacksNeededIpv6 === undefined) return notMeasuredWarning('if IPv6 is on')
+      return lacksNeededIpv6 ? 'IPv6 is off, but DC/OS uses it' : undefined
     },
   }),
   defineMasterAndAgentHostCheck({
@@ -81,9 +81,9 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     okText: 'supported on every node',
     wanted: 'RHEL, CentOS, Oracle Linux, CoreOS or Flatcar',
     remedy: 'try each upgrade on a test cluster with the same distribution first',
-    findProblem({ os }) {
-      if (os === undefined) return "can't tell which distribution it runs"
-      return supportedDistributions.includes(os) ? undefined : os
+    findProblem({ osReleaseId }) {
+      if (osReleaseId === undefined) return "can't tell which distribution it runs"
+      return supportedDistributions.includes(osReleaseId) ? undefined : osReleaseId
     },
   }),
   defineMasterHostCheck({
@@ -108,8 +108,8 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     okText: 'no automatic updates',
     wanted: 'updates only when you install them',
     remedy: 'switch them off on all nodes',
-    findProblem: ({ updates, systemd }) => {
-      if (updates.length > 0) return updates.join(' and ')
+    findProblem: ({ autoUpdaters, systemd }) => {
+      if (autoUpdaters.length > 0) return autoUpdaters.join(' and ')
       return systemd === undefined ? notMeasuredWarning('which services run') : undefined
     },
   }),
@@ -138,9 +138,9 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
     okText: 'it answers on every node',
     wanted: 'an answer to docker info within 10 s',
     remedy: suggest`see why on that node:  journalctl -u docker`,
-    findProblem({ dockerAnswers }) {
-      if (dockerAnswers === undefined) return 'Docker is not installed'
-      return dockerAnswers ? undefined : 'Docker does not answer'
+    findProblem({ isDockerResponsive }) {
+      if (isDockerResponsive === undefined) return 'Docker is not installed'
+      return isDockerResponsive ? undefined : 'Docker does not answer'
     },
   }),
   {
@@ -154,7 +154,7 @@ export const maintenanceHealthChecks: readonly HealthCheck[] = [
       const { hosts, rest } = await nodeHosts()
       const wanted = 'the same version on all nodes, its package held'
       const versions = [...Map.groupBy(getSuccessfulAnswerValues(hosts), ({ docker }) => docker ?? 'no Docker')]
-      const counts = versions.map(([version, group]) => `${version} on ${formatCount(group.length, 'node')}`).toSorted()
+      const counts = versions.map(([version, hosts]) => `${version} on ${formatCount(hosts.length, 'node')}`).toSorted()
       const unpinnedNodes = hosts.flatMap(host => ('value' in host && isDockerUnpinned(host.value) ? [host.node] : []))
       const unpinnedText = unpinnedNodes.length > 0 ? `not held on ${formatShortList(unpinnedNodes)}` : []
       const saw = [formatShortList(counts), unpinnedText, rest ?? []].flat().join('; ')

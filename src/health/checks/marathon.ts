@@ -19,12 +19,12 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: "Fix unhealthy apps before an upgrade. Afterwards, you can't tell whether the upgrade broke them.",
     source: apiDocsUrl,
     async ask({ apps, deployments }) {
-      const deployingIds = new Set(
+      const deployingAppIds = new Set(
         (await deployments()).flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]),
       )
       const allApps = await apps()
       const appProblems = allApps.flatMap(({ id, instances, tasksRunning, tasksUnhealthy }) => {
-        if (deployingIds.has(id)) return []
+        if (deployingAppIds.has(id)) return []
         if (tasksRunning < instances) return [`${id} runs ${tasksRunning} of ${instances}`]
         return tasksUnhealthy > 0 ? [`${id} has ${tasksUnhealthy} unhealthy`] : []
       })
@@ -49,10 +49,10 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
           ? [`${formatShortList([...affectedApps, ...affectedPods])} for ${formatDuration(deployAgeSeconds)}`]
           : []
       })
-      const wanted = `every deployment ends within ${maxDeployMinutes} min`
-      if (stuckDescriptions.length === 0) return { well: true, saw: 'none is stuck', wanted }
-      const remedy = suggest`see what it waits for, and how to roll it back:  dcosctl status`
-      return { well: false, saw: formatShortList(stuckDescriptions, '; '), wanted, remedy }
+      const expected = `every deployment ends within ${maxDeployMinutes} min`
+      if (stuckDescriptions.length === 0) return { well: true, saw: 'none is stuck', wanted: expected }
+      const suggestion = suggest`see what it waits for, and how to roll it back:  dcosctl status`
+      return { well: false, saw: formatShortList(stuckDescriptions, '; '), wanted: expected, remedy: suggestion }
     },
   },
   {
@@ -63,14 +63,14 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: 'If a blue-green or canary deployment is abandoned, both versions of the app keep running. Until you remove one, dcosctl refuses the next such deployment of the app.',
     source: 'https://github.com/mesosphere/marathon-lb#zero-downtime-deployments',
     async ask({ apps }) {
-      const leftoverIds = (await apps()).flatMap(({ id, labels }) =>
+      const unfinishedAppIds = (await apps()).flatMap(({ id, labels }) =>
         labels?.[blueGreenReplacedVersionLabel] === undefined ? [] : [id],
       )
-      const wanted = 'no app runs beside its old version'
-      const [firstLeftoverId] = leftoverIds
-      if (firstLeftoverId === undefined) return { well: true, saw: 'none was', wanted }
+      const expected = 'no app runs beside its old version'
+      const [firstLeftoverId] = unfinishedAppIds
+      if (firstLeftoverId === undefined) return { well: true, saw: 'none was', wanted: expected }
       const remedy = suggest`continue (dcosctl run resume), or go back:  dcosctl apps rollback ${firstLeftoverId.replace(/-next$/, '')}`
-      return { well: false, saw: `unfinished: ${formatShortList(leftoverIds)}`, wanted, remedy }
+      return { well: false, saw: `unfinished: ${formatShortList(unfinishedAppIds)}`, wanted: expected, remedy }
     },
   },
   {
@@ -88,7 +88,7 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
       const wanted = `no app waits longer than ${limit} min for an offer`
       if (waitingApps.length === 0) return { well: true, saw: 'none waits for long', wanted }
       const remedy = suggest`see what no agent has:  dcosctl apps lint --live`
-      return { well: false, saw: `waiting: ${formatShortList(waitingApps.map(({ id }) => id))}`, wanted, remedy }
+      return { well: false, saw: `waiting: ${formatShortList(waitingApps.map(({ appId }) => appId))}`, wanted, remedy }
     },
   },
   {
@@ -100,14 +100,14 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     source: apiDocsUrl,
     async ask({ queued }) {
       const failingApps = (await queued()).filter(({ waits }) => waits === 'after-failures')
-      const wanted = 'no app that Marathon delays after failures'
-      if (failingApps.length === 0) return { well: true, saw: 'none is delayed', wanted }
-      const remedy = 'see why it ended, in the logs of its last task'
+      const expected = 'no app that Marathon delays after failures'
+      if (failingApps.length === 0) return { well: true, saw: 'none is delayed', wanted: expected }
+      const suggestion = 'see why it ended, in the logs of its last task'
       return {
         well: false,
-        saw: `delayed after failures: ${formatShortList(failingApps.map(({ id }) => id))}`,
-        wanted,
-        remedy,
+        saw: `delayed after failures: ${formatShortList(failingApps.map(({ appId }) => appId))}`,
+        wanted: expected,
+        remedy: suggestion,
       }
     },
   },
@@ -119,11 +119,11 @@ export const marathonHealthChecks: readonly HealthCheck[] = [
     why: 'Without a tag, or with the tag "latest", agents that pull the image on different days run different versions. When a task moves to another agent, your app may change.',
     source: 'https://docs.docker.com/build/building/best-practices/#pin-base-image-versions',
     async ask({ apps }) {
-      const wanted = 'no image without a tag, or tagged latest'
+      const expected = 'no image without a tag, or tagged latest'
       const unpinnedIds = (await apps()).filter(({ images }) => images.some(isUnpinnedImage)).map(({ id }) => id)
-      if (unpinnedIds.length === 0) return { well: true, saw: 'every image has one', wanted }
+      if (unpinnedIds.length === 0) return { well: true, saw: 'every image has one', wanted: expected }
       const remedy = suggest`see what to change in them:  dcosctl apps lint --live`
-      return { well: false, saw: `can change at any time: ${formatShortList(unpinnedIds)}`, wanted, remedy }
+      return { well: false, saw: `can change at any time: ${formatShortList(unpinnedIds)}`, wanted: expected, remedy }
     },
   },
 ]

@@ -24,8 +24,8 @@ export const masterCountHealthCheck: HealthCheck = {
     if (masters.length % 2 === 0)
       return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
     if (masters.length >= minMasters) return { well: true, saw, wanted }
-    const remedy = `plan the next cluster with more masters; if these are enough, set checks.limits.number-of-masters to ${masters.length}`
-    return { well: false, saw, wanted, remedy, severity: 'warning' }
+    const suggestion = `plan the next cluster with more masters; if these are enough, set checks.limits.number-of-masters to ${masters.length}`
+    return { well: false, saw, wanted, remedy: suggestion, severity: 'warning' }
   },
 }
 
@@ -39,10 +39,10 @@ export const mesosQuorumHealthCheck: HealthCheck = {
   async ask({ masters, mesosFlags }) {
     const expectedQuorum = getQuorumSize(masters.length)
     const actualQuorum = (await mesosFlags()).quorum
-    const saw = `quorum ${actualQuorum ?? 'not set'}`
+    const observed = `quorum ${actualQuorum ?? 'not set'}`
     const wanted = `quorum ${expectedQuorum} of ${masters.length} masters`
-    if (Number(actualQuorum) === expectedQuorum) return { well: true, saw, wanted }
-    return { well: false, saw, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
+    if (Number(actualQuorum) === expectedQuorum) return { well: true, saw: observed, wanted }
+    return { well: false, saw: observed, wanted, remedy: 'compare the masters in config.yaml and in the cluster file' }
   },
 }
 
@@ -68,9 +68,9 @@ export const masterRestartsHealthCheck: HealthCheck = {
     const findProblem = (metrics: MesosMetrics, node: NodeName): NodeCheckProblem => {
       const startCount = starts.get(node) ?? 0
       if (startCount > maxRecentStarts) return `started ${startCount} times in 10 minutes`
-      const seconds = metrics['master/uptime_secs']
-      if (seconds === undefined) return notMeasuredWarning('how long it has been running')
-      return seconds < limit ? { message: `running for only ${Math.round(seconds)} s`, severity: 'warning' } : undefined
+      const uptime = metrics['master/uptime_secs']
+      if (uptime === undefined) return notMeasuredWarning('how long it has been running')
+      return uptime < limit ? { message: `running for only ${Math.round(uptime)} s`, severity: 'warning' } : undefined
     }
     return evaluateRespondingNodes(metricAnswers, findingTexts, 'dcosctl check one-mesos-leader', findProblem)
   },
@@ -89,8 +89,8 @@ export const frameworksConnectedHealthCheck: HealthCheck = {
     if (lostFrameworks.length === 0) return { well: true, saw: 'all are connected', wanted }
     const saw = `not connected: ${formatShortList(lostFrameworks)}`
     if (lostFrameworks.includes('marathon')) return { well: false, saw, wanted, remedy: marathonLogsSuggestion }
-    const remedy = suggest`see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list`
-    return { well: false, saw, wanted, remedy, severity: 'warning' }
+    const suggestion = suggest`see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list`
+    return { well: false, saw, wanted, remedy: suggestion, severity: 'warning' }
   },
 }
 

@@ -24,25 +24,25 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     limit: { usual: 5, unit: '% of the agents' },
     async ask({ mesos, gate, past }, limit) {
       const wanted = 'no agent disconnected or unreachable'
-      const leader = findMesosLeaderMetrics(await mesos())
-      if (!leader) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
+      const metrics = findMesosLeaderMetrics(await mesos())
+      if (!metrics) return { well: false, saw: 'no master leads', wanted, remedy: 'dcosctl check one-mesos-leader' }
       const [connectedCount, disconnected, lost] = ['connected', 'disconnected', 'unreachable'].map(
-        connectionState => leader[`master/slaves_${connectionState}`],
+        connectionState => metrics[`master/slaves_${connectionState}`],
       )
       if (connectedCount === undefined || disconnected === undefined || lost === undefined)
         return { well: false, saw: 'the leading master does not count them', wanted, remedy: 'dcosctl node list' }
-      const saw = `${connectedCount} connected, ${disconnected} disconnected, ${lost} unreachable`
-      if (disconnected + lost === 0) return { well: true, saw, wanted }
+      const observed = `${connectedCount} connected, ${disconnected} disconnected, ${lost} unreachable`
+      if (disconnected + lost === 0) return { well: true, saw: observed, wanted }
       // Ask the `agents-registered` gate too, because Mesos' counters include agents that were drained and switched off
       // on purpose.
       const registrationVerdict = await gate({ ask: 'agents-registered', wanted: 'all-known' })
       if (registrationVerdict.well) return { well: true, saw: registrationVerdict.saw, wanted }
       const before = past.findLast(({ leader }) => leader?.away !== undefined)?.leader?.away ?? disconnected + lost
-      const isMild =
+      const isOnlyWarning =
         disconnected + lost <= before && (disconnected + lost) * 100 < (connectedCount + disconnected + lost) * limit
       const remedy = suggest`see which:  dcosctl check agents-registered`
       const growthText = disconnected + lost > before ? `; at the last reading, ${before} were not connected` : ''
-      return { well: false, saw: saw + growthText, wanted, remedy, ...(isMild && { severity: 'warning' }) }
+      return { well: false, saw: observed + growthText, wanted, remedy, ...(isOnlyWarning && { severity: 'warning' }) }
     },
   },
   {
@@ -77,14 +77,14 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     async ask({ mesosSummary }) {
       const { agents } = await mesosSummary()
       const wanted = 'every agent has the attributes that most agents have'
-      if (agents.length > 0 && agents.every(({ attributes }) => attributes.length === 0)) {
-        const remedy = 'set racks or zones when you install agents: apps can then be spread over them'
-        return { well: false, saw: 'no agent has any', wanted, remedy, severity: 'note' }
+      if (agents.length > 0 && agents.every(({ attributeNames }) => attributeNames.length === 0)) {
+        const suggestion = 'set racks or zones when you install agents: apps can then be spread over them'
+        return { well: false, saw: 'no agent has any', wanted, remedy: suggestion, severity: 'note' }
       }
-      const attributeProblems = [...countOccurrences(agents.flatMap(({ attributes }) => attributes))]
+      const attributeProblems = [...countOccurrences(agents.flatMap(({ attributeNames }) => attributeNames))]
         .filter(([, agentCount]) => agentCount > agents.length / 2 && agentCount < agents.length)
         .map(([attributeName]) => {
-          const lackingAgents = agents.filter(({ attributes }) => !attributes.includes(attributeName))
+          const lackingAgents = agents.filter(({ attributeNames }) => !attributeNames.includes(attributeName))
           return `${formatShortList(lackingAgents.map(({ hostname }) => hostname))} without ${attributeName}`
         })
       if (attributeProblems.length === 0) return { well: true, saw: 'no agent lacks one that most have', wanted }
@@ -111,10 +111,10 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       if (unusedRoleCounts.length === 0)
         return { well: true, saw: `${formatCount(countByRole.size, 'role')} with reservations, all in use`, wanted }
       const unusedRoleTexts = unusedRoleCounts.map(([role, count]) => `${role} on ${formatCount(count, 'agent')}`)
-      const saw = formatShortList(unusedRoleTexts, '; ')
+      const observed = formatShortList(unusedRoleTexts, '; ')
       return {
         well: false,
-        saw,
+        saw: observed,
         wanted,
         remedy: suggest`see what is reserved, and how to free it:  dcosctl frameworks list`,
       }
@@ -137,10 +137,10 @@ export const agentHealthChecks: readonly HealthCheck[] = [
           totalAmount += agentCapacity[kind]
           for (const [role, amounts] of Object.entries(reserved)) if (role !== publicAgentRole) held += amounts[kind]
         }
-        return { what: kind, percent: totalAmount > 0 ? (held / totalAmount) * 100 : 0 }
+        return { resourceKind: kind, percent: totalAmount > 0 ? (held / totalAmount) * 100 : 0 }
       })
       const saw = reservedShares
-        .map(({ what, percent }) => `${Math.round(percent)} % of the ${resourceLabels[what]}`)
+        .map(({ resourceKind, percent }) => `${Math.round(percent)} % of the ${resourceLabels[resourceKind]}`)
         .join(', ')
       const wanted = `at most ${maxReservedPercent} % reserved`
       if (reservedShares.every(({ percent }) => percent <= maxReservedPercent)) return { well: true, saw, wanted }
@@ -169,8 +169,8 @@ export const agentHealthChecks: readonly HealthCheck[] = [
       })
       const wanted = `at least ${minSpareMb} MB that Mesos does not offer`
       if (memoryAnswers.length === 0) return { well: agents.length === 0, saw: 'no agent was checked', wanted }
-      const remedy = 'offer less memory in MESOS_RESOURCES of that agent'
-      const findingTexts = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy }
+      const suggestion = 'offer less memory in MESOS_RESOURCES of that agent'
+      const findingTexts = { saw: ['enough on all of them', rest ?? []].flat().join('; '), wanted, remedy: suggestion }
       return evaluateRespondingNodes(memoryAnswers, findingTexts, runLoginCheckSuggestion, ({ mem, kib }) => {
         if (kib === undefined) return notMeasuredWarning('how much memory it has')
         const spareMb = Math.round(kib / 1024 - mem)
@@ -187,7 +187,7 @@ export const agentHealthChecks: readonly HealthCheck[] = [
     source: `${monitoringDocsUrl} (more than 90 % in use)`,
     limit: { usual: 90, unit: '% in use' },
     async ask({ mesosSummary }, maxUsedPercent) {
-      const enabledAgents = (await mesosSummary()).agents.filter(({ deactivated }) => !deactivated)
+      const enabledAgents = (await mesosSummary()).agents.filter(({ isDeactivated }) => !isDeactivated)
       const wanted = `at most ${maxUsedPercent} % in use, and as much free as the largest agent has`
       const shortages = resourceKinds.flatMap(resource => describeShortage(enabledAgents, resource, maxUsedPercent))
       if (shortages.length === 0) return { well: true, saw: 'enough free processors, memory and disk', wanted }
@@ -205,19 +205,19 @@ const resourceLabels: { readonly [W in keyof ResourceAmounts]: string } = {
 
 function describeShortage(
   agents: readonly MesosAgentSummary[],
-  resource: keyof ResourceAmounts,
+  resourceKind: keyof ResourceAmounts,
   maxUsedPercent: number,
 ): readonly string[] {
   let totalCapacity = 0
   let usedTotal = 0
   let maxPerAgent = 0
   for (const { total: agentCapacity, usage } of agents) {
-    totalCapacity += agentCapacity[resource]
-    usedTotal += usage[resource]
-    maxPerAgent = Math.max(maxPerAgent, agentCapacity[resource])
+    totalCapacity += agentCapacity[resourceKind]
+    usedTotal += usage[resourceKind]
+    maxPerAgent = Math.max(maxPerAgent, agentCapacity[resourceKind])
   }
   if (usedTotal === 0) return []
-  const usageText = `${Math.round((usedTotal / totalCapacity) * 100)} % of the ${resourceLabels[resource]} in use`
+  const usageText = `${Math.round((usedTotal / totalCapacity) * 100)} % of the ${resourceLabels[resourceKind]} in use`
   if (usedTotal * 100 > totalCapacity * maxUsedPercent) return [usageText]
   return totalCapacity - usedTotal < maxPerAgent ? [`${usageText}, less free than the largest agent has`] : []
 }

@@ -25,21 +25,21 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     source: 'https://mesos.apache.org/documentation/latest/authorization/',
     async ask({ mesosFlags, mastersOpenWithoutLogin }) {
       const masterFlags = await mesosFlags()
-      const wanted = 'a login for port 5050, or a firewall in front of it'
+      const expected = 'a login for port 5050, or a firewall in front of it'
       if (masterFlags.authenticate_http_readwrite === 'true') {
         const isOpenToAll = (masterFlags.authorizers ?? 'local') === 'local' && masterFlags.acls === undefined
-        if (!isOpenToAll) return { well: true, saw: 'only users with permission can stop frameworks', wanted }
-        const remedy = 'restrict teardown_frameworks in the acls of Mesos'
-        return { well: false, saw: 'every user with a login can stop frameworks', wanted, remedy }
+        if (!isOpenToAll) return { well: true, saw: 'only users with permission can stop frameworks', wanted: expected }
+        const suggestion = 'restrict teardown_frameworks in the acls of Mesos'
+        return { well: false, saw: 'every user with a login can stop frameworks', wanted: expected, remedy: suggestion }
       }
       const openMasters = await mastersOpenWithoutLogin('mesos')
       if (openMasters.length === 0)
-        return { well: true, saw: "Mesos needs no login, but this host can't reach port 5050", wanted }
+        return { well: true, saw: "Mesos needs no login, but this host can't reach port 5050", wanted: expected }
       const remedy = 'let only the nodes of the cluster reach port 5050 of the masters'
       return {
         well: false,
         saw: `port 5050 of ${openMasters.join(', ')} needs no login and is open to this host`,
-        wanted,
+        wanted: expected,
         remedy,
       }
     },
@@ -55,8 +55,8 @@ export const securityHealthChecks: readonly HealthCheck[] = [
       const wanted = 'a login for port 8181 of the masters, or a firewall in front of it'
       const open = await mastersOpenWithoutLogin('exhibitor')
       if (open.length === 0) return { well: true, saw: 'this host gets no answer without SSH or a login', wanted }
-      const remedy = 'let only the nodes of the cluster reach port 8181 of the masters'
-      return { well: false, saw: `this host can reach it on ${open.join(', ')}`, wanted, remedy }
+      const suggestion = 'let only the nodes of the cluster reach port 8181 of the masters'
+      return { well: false, saw: `this host can reach it on ${open.join(', ')}`, wanted, remedy: suggestion }
     },
   },
   defineMasterHostCheck({
@@ -69,9 +69,9 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     okText: 'no master uses it',
     wanted: 'your own zk_super_credentials in config.yaml',
     remedy: "keep everybody but the nodes away from port 2181: the password can't be changed later",
-    findProblem({ hasUsualPassword }) {
-      if (hasUsualPassword === undefined) return notMeasuredWarning('while ZooKeeper does not run')
-      return hasUsualPassword ? 'super:secret' : undefined
+    findProblem({ hasDefaultPassword }) {
+      if (hasDefaultPassword === undefined) return notMeasuredWarning('while ZooKeeper does not run')
+      return hasDefaultPassword ? 'super:secret' : undefined
     },
   }),
   defineMasterHostCheck({
@@ -107,15 +107,15 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     why: 'Browsers, the dcos command and CI refuse an expired certificate. The one that came with open DC/OS 1.10 to 2.2 expired on 2025-04-26.',
     source: `${enterpriseDocsUrl}tls-ssl/ (our own limit)`,
     limit: { usual: 30, unit: 'days' },
-    async ask({ certificates, now }, limit) {
+    async ask({ certificates, now }, minDays) {
       const expiryAnswers = await certificates()
       const remedy = expiryAnswers.some(answer => 'value' in answer && typeof answer.value === 'string')
         ? suggest`see why:  ${buildNodeLogsCommand('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
-      const messages = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
-      return evaluateRespondingNodes(expiryAnswers, messages, runLoginCheckSuggestion, expiryOrProblem => {
+      const texts = { saw: `valid for more than ${minDays} days`, wanted: `valid for at least ${minDays} days`, remedy }
+      return evaluateRespondingNodes(expiryAnswers, texts, runLoginCheckSuggestion, expiryOrProblem => {
         if (typeof expiryOrProblem === 'string') return expiryOrProblem
-        return expiryOrProblem.getTime() - now < limit * dayMs ? formatExpiry(expiryOrProblem, now) : undefined
+        return expiryOrProblem.getTime() - now < minDays * dayMs ? formatExpiry(expiryOrProblem, now) : undefined
       })
     },
   },
@@ -130,9 +130,9 @@ export const securityHealthChecks: readonly HealthCheck[] = [
     okText: 'none expires soon',
     wanted: 'a certificate authority that is valid for longer',
     remedy: 'plan its replacement with your vendor',
-    findProblem({ authorities }, limit, now) {
-      const first = authorities.toSorted((a, b) => a.expiresAt.getTime() - b.expiresAt.getTime())[0]
-      return first && first.expiresAt.getTime() - now < limit * dayMs ? formatExpiry(first.expiresAt, now) : undefined
+    findProblem({ caCertificates }, minDays, now) {
+      const first = caCertificates.toSorted((a, b) => a.expiresAt.getTime() - b.expiresAt.getTime())[0]
+      return first && first.expiresAt.getTime() - now < minDays * dayMs ? formatExpiry(first.expiresAt, now) : undefined
     },
   }),
 ]

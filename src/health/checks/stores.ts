@@ -9,7 +9,7 @@ const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters
 function findStoreProblem(
   storeStatuses: readonly StoreHealthStatus[],
   kinds: readonly string[],
-  wanted: string,
+  expectedText: string,
 ): HealthFinding | undefined {
   const problems = storeStatuses.flatMap(({ problem }) => (problem && kinds.includes(problem.kind) ? problem : []))
   const [firstProblem] = problems
@@ -19,7 +19,7 @@ function findStoreProblem(
     well: false,
     ...unknownField,
     saw: problems.map(({ says }) => says).join(' '),
-    wanted,
+    wanted: expectedText,
     ...suggestionsToRemedyFields(firstProblem.next),
   }
 }
@@ -34,12 +34,12 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     source,
     async ask({ stores }) {
       const storeStatuses = await stores()
-      const wanted = 'the newest backup that this host wrote, in each store'
-      const accessProblem = findStoreProblem(storeStatuses, ['unreachable'], wanted)
-      const saw = 'none that this host wrote is missing'
+      const expected = 'the newest backup that this host wrote, in each store'
+      const accessProblem = findStoreProblem(storeStatuses, ['unreachable'], expected)
+      const healthyText = 'none that this host wrote is missing'
       return (
-        findStoreProblem(storeStatuses, ['lost'], wanted) ??
-        (accessProblem ? { ...accessProblem, severity: 'warning' } : { well: true, saw, wanted })
+        findStoreProblem(storeStatuses, ['lost'], expected) ??
+        (accessProblem ? { ...accessProblem, severity: 'warning' } : { well: true, saw: healthyText, wanted: expected })
       )
     },
   },
@@ -67,13 +67,13 @@ export const backupStoreHealthChecks: readonly HealthCheck[] = [
     source,
     async ask({ nightly }) {
       const schedule = await nightly()
-      const wanted = 'a schedule that works, if this host has one'
-      if (!schedule) return { well: true, saw: 'none is installed on this host', wanted }
-      if (schedule.problems.length === 0) return { well: true, saw: `scheduled: ${schedule.cron}`, wanted }
+      const expected = 'a schedule that works, if this host has one'
+      if (!schedule) return { well: true, saw: 'none is installed on this host', wanted: expected }
+      if (schedule.problems.length === 0) return { well: true, saw: `scheduled: ${schedule.cron}`, wanted: expected }
       return {
         well: false,
         saw: schedule.problems.join('; '),
-        wanted,
+        wanted: expected,
         remedy: schedule.next?.[0] ?? suggest`see why:  dcosctl backup schedule show`,
       }
     },

@@ -20,7 +20,7 @@ interface TrendResult {
 }
 
 interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
-  readonly wanted: string
+  readonly expected: string
   readonly remedy: Suggestion
   /**
    * Decides whether the metric got worse.
@@ -31,19 +31,19 @@ interface TrendCheck extends Omit<HealthCheck, 'ask' | 'overTime'> {
   judge(readings: readonly MetricsReading[], limit: number, earlier: readonly MetricsReading[]): TrendResult | undefined
 }
 
-const defineTrendCheck = ({ wanted, remedy, judge, ...checkFields }: TrendCheck): HealthCheck => ({
+const defineTrendCheck = ({ expected, remedy, judge, ...checkFields }: TrendCheck): HealthCheck => ({
   ...checkFields,
   remedy,
   overTime: true,
   async ask(dataSource, limit) {
     const { since, earlier } = await splitReadingsByPeriod(dataSource)
-    const verdict = since.length < 2 ? undefined : judge(since, limit, earlier)
-    if (!verdict) {
-      const recordHint = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
-      return { well: false, saw: 'nothing to compare with', wanted, remedy: recordHint, severity: 'note' }
+    const trendResult = since.length < 2 ? undefined : judge(since, limit, earlier)
+    if (!trendResult) {
+      const suggestion = suggest`nightly backups record the numbers; to record them now:  dcosctl check --record`
+      return { well: false, saw: 'nothing to compare with', wanted: expected, remedy: suggestion, severity: 'note' }
     }
-    const saw = `${verdict.saw} in ${formatDuration(Math.round(getMinutesBetweenReadings(since)) * 60)}`
-    return verdict.isWorse ? { well: false, saw, wanted, remedy } : { well: true, saw, wanted }
+    const saw = `${trendResult.saw} in ${formatDuration(Math.round(getMinutesBetweenReadings(since)) * 60)}`
+    return trendResult.isWorse ? { well: false, saw, wanted: expected, remedy } : { well: true, saw, wanted: expected }
   },
 })
 
@@ -53,9 +53,9 @@ const defineTrendCheck = ({ wanted, remedy, judge, ...checkFields }: TrendCheck)
  */
 const limitEventCount =
   (eventKind: Parameters<typeof countTaskOrAgentEvents>[1], describe: (count: number) => string): TrendCheck['judge'] =>
-  (readings, limit) => {
-    const count = countTaskOrAgentEvents(readings, eventKind)
-    return count === undefined ? undefined : { saw: describe(count), isWorse: count > limit }
+  (readings, maxEventCount) => {
+    const eventCount = countTaskOrAgentEvents(readings, eventKind)
+    return eventCount === undefined ? undefined : { saw: describe(eventCount), isWorse: eventCount > maxEventCount }
   }
 
 const monitoringDocsUrl = 'https://mesos.apache.org/documentation/latest/monitoring/'
@@ -67,13 +67,13 @@ const baselineReadings = 14
 function measureTaskFailures(recentReadings: readonly MetricsReading[], olderReadings: readonly MetricsReading[]) {
   const baseline = olderReadings.slice(-baselineReadings)
   const isKilledCounted = [...baseline, ...recentReadings].every(({ leader }) => !leader || leader.killed !== undefined)
-  const aMinute = (readings: readonly MetricsReading[]) => {
+  const getRate = (readings: readonly MetricsReading[]) => {
     const failedCount = countFailedTasks(readings, isKilledCounted)
     return failedCount === undefined ? [] : [failedCount / Math.max(1, getMinutesBetweenReadings(readings))]
   }
-  const baselineRates = baseline.slice(1).flatMap((reading, index) => aMinute([baseline[index] ?? reading, reading]))
+  const baselineRates = baseline.slice(1).flatMap((reading, index) => getRate([baseline[index] ?? reading, reading]))
   const usual = baselineRates.toSorted((a, b) => a - b)[Math.floor(baselineRates.length / 2)] ?? 0
-  return { ended: countFailedTasks(recentReadings, isKilledCounted), now: aMinute(recentReadings)[0] ?? 0, usual }
+  return { ended: countFailedTasks(recentReadings, isKilledCounted), rate: getRate(recentReadings)[0] ?? 0, usual }
 }
 
 export const trendHealthChecks: readonly HealthCheck[] = [
@@ -85,12 +85,12 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     why: 'Some tasks always fail, are lost or are killed. If that happens to many more than before, find out what has changed: an app, an agent, a disk.',
     source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 5, unit: 'tasks a minute, and three times the recent median' },
-    wanted: 'about as many failed, lost and killed tasks as before',
+    expected: 'about as many failed, lost and killed tasks as before',
     remedy: suggest`see which apps fail:  dcosctl check apps-stay-up`,
     judge(readings, maxFailuresPerMinute, olderReadings) {
-      const { ended, now, usual } = measureTaskFailures(readings, olderReadings)
+      const { ended, rate, usual } = measureTaskFailures(readings, olderReadings)
       if (ended === undefined) return undefined
-      return { saw: `${ended} tasks failed, lost or killed`, isWorse: now > maxFailuresPerMinute && now > 3 * usual }
+      return { saw: `${ended} tasks failed, lost or killed`, isWorse: rate > maxFailuresPerMinute && rate > 3 * usual }
     },
   }),
   defineTrendCheck({
@@ -101,7 +101,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     why: 'A lost task is one that Mesos no longer knows: its agent disappeared, or refused it.',
     source: monitoringDocsUrl,
     limit: { usual: 0, unit: 'lost tasks' },
-    wanted: 'no lost tasks',
+    expected: 'no lost tasks',
     remedy: suggest`look for agents that come and go:  dcosctl check agents-connected`,
     judge: limitEventCount('lost', lostTaskCount => `${lostTaskCount} tasks lost`),
   }),
@@ -113,7 +113,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     why: 'If an agent does not answer for some minutes, Mesos gives up on it, and its tasks start elsewhere. The agent may be back before you look.',
     source: monitoringDocsUrl,
     limit: { usual: 0, unit: 'lost agents' },
-    wanted: 'no lost agents, unless you took them down',
+    expected: 'no lost agents, unless you took them down',
     remedy: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i removing`,
     judge: limitEventCount('removed', lostAgentCount => `${lostAgentCount} agents lost`),
   }),
@@ -125,7 +125,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     why: 'An agent that keeps restarting, or losing its connection, looks healthy most of the time. Each time, its frameworks do not know for a while how their tasks are.',
     source: `${monitoringDocsUrl} (our own limit)`,
     limit: { usual: 0, unit: 'agents that came back' },
-    wanted: 'no agents that came back, unless you restarted them',
+    expected: 'no agents that came back, unless you restarted them',
     remedy: suggest`look for its address in the log of the leading master:  ${buildNodeLogsCommand('mesosMaster')} --since 24h | grep -i re-registered`,
     judge: limitEventCount('returned', agentReturnCount => `agents came back ${agentReturnCount} times`),
   }),
@@ -137,7 +137,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     why: 'systemd restarts services that crash. Such a service looks healthy whenever you check, but is down most of the time.',
     source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/monitoring/performance-monitoring/ (our own limit)',
     limit: { usual: 2, unit: 'restarts of one service' },
-    wanted: 'services that keep running',
+    expected: 'services that keep running',
     remedy: suggest`see why it ended, on that master:  journalctl -u SERVICE`,
     judge(readings, maxRestarts) {
       if (readings.filter(({ starts }) => Object.keys(starts).length > 0).length < 2) return undefined
@@ -156,7 +156,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     why: 'A client that creates znodes and never deletes them fills the memory of ZooKeeper within weeks.',
     source: 'our own limit; growth below 1,000 znodes does not count',
     limit: { usual: 20, unit: '% more znodes a day' },
-    wanted: 'about as many znodes as before',
+    expected: 'about as many znodes as before',
     remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
     judge(readings, maxDailyPercent) {
       const [firstZnodeCount, lastZnodeCount] = getFirstAndLast(readings, 'znodes')
@@ -175,7 +175,7 @@ export const trendHealthChecks: readonly HealthCheck[] = [
     why: 'A client that never closes its connections or removes its watches takes file descriptors and memory until ZooKeeper refuses everybody.',
     source: 'our own limit; fewer than 100 more do not count',
     limit: { usual: 2, unit: 'times as many connections or watches' },
-    wanted: 'about as many connections and watches as before',
+    expected: 'about as many connections and watches as before',
     remedy: suggest`see whose they are:  echo cons | nc MASTER 2181`,
     judge(readings, maxGrowthFactor) {
       const clientTrends = (['clients', 'watches'] as const).map(metric => {
@@ -183,15 +183,15 @@ export const trendHealthChecks: readonly HealthCheck[] = [
         if (first === undefined || last === undefined) return undefined
         return { saw: `${first} to ${last} ${metric}`, isWorse: last >= first + 100 && last > first * maxGrowthFactor }
       })
-      const known = clientTrends.flatMap(trend => trend ?? [])
-      if (known.length < clientTrends.length) return undefined
-      return { saw: `from ${known.map(({ saw }) => saw).join(', ')}`, isWorse: known.some(({ isWorse }) => isWorse) }
+      const trends = clientTrends.flatMap(trend => trend ?? [])
+      if (trends.length < clientTrends.length) return undefined
+      return { saw: `from ${trends.map(({ saw }) => saw).join(', ')}`, isWorse: trends.some(({ isWorse }) => isWorse) }
     },
   }),
 ]
 
 /** Returns the first and last value of a ZooKeeper metric, or nothing if fewer than two readings have it. */
 function getFirstAndLast(readings: readonly MetricsReading[], metric: 'znodes' | 'clients' | 'watches') {
-  const values = readings.flatMap(({ zookeeper }) => zookeeper?.[metric] ?? [])
-  return values.length < 2 ? [] : [values[0], values.at(-1)]
+  const metricValues = readings.flatMap(({ zookeeper }) => zookeeper?.[metric] ?? [])
+  return metricValues.length < 2 ? [] : [metricValues[0], metricValues.at(-1)]
 }

@@ -11,29 +11,29 @@ const adminGuideUrl = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.h
 
 interface LoadCheck extends Omit<HealthCheck, 'ask' | 'category'> {
   readonly limit: NonNullable<HealthCheck['limit']>
-  readonly getValue: (counters: MntrCounters) => number | undefined
+  readonly readMetric: (counters: MntrCounters) => number | undefined
   /** The words after the limit in the message that states the healthy value, as in "at most 50 ms on average". */
-  readonly wanted: string
+  readonly limitSuffix: string
   readonly remedy: Suggestion
 }
 
 /** Returns a check that fails if the metric exceeds the limit on any server. */
-const defineLoadCheck = ({ getValue, wanted, ...checkFields }: LoadCheck): HealthCheck => ({
+const defineLoadCheck = ({ readMetric, limitSuffix, ...checkFields }: LoadCheck): HealthCheck => ({
   ...checkFields,
   category: 'zookeeper',
-  async ask(dataSource, limit) {
+  async ask(dataSource, metricLimit) {
     const counterAnswers = await dataSource.zookeeper()
     const formatWithUnit = (value: number) => `${Math.ceil(value).toLocaleString('en')} ${checkFields.limit.unit}`
-    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(counterAnswers).flatMap(state => getValue(state) ?? []))
+    const maxValue = Math.max(0, ...getSuccessfulAnswerValues(counterAnswers).flatMap(state => readMetric(state) ?? []))
     const findingTexts = {
       saw: `at most ${formatWithUnit(maxValue)}`,
-      wanted: `at most ${formatWithUnit(limit)} ${wanted}`.trim(),
+      wanted: `at most ${formatWithUnit(metricLimit)} ${limitSuffix}`.trim(),
       remedy: checkFields.remedy,
     }
     return evaluateRespondingNodes(counterAnswers, findingTexts, 'dcosctl check zookeeper-quorum', counters => {
-      const value = getValue(counters)
-      if (value === undefined) return notMeasuredWarning('this: its ZooKeeper does not report it')
-      return value <= limit ? undefined : formatWithUnit(value)
+      const metricValue = readMetric(counters)
+      if (metricValue === undefined) return notMeasuredWarning('this: its ZooKeeper does not report it')
+      return metricValue <= metricLimit ? undefined : formatWithUnit(metricValue)
     })
   },
 })
@@ -55,8 +55,8 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'Mesos and Marathon wait for ZooKeeper at every change. If it is slow, they lose their sessions and elect new leaders.',
     source: `${adminGuideUrl} (50 ms is a common alarm, not a published limit)`,
     limit: { usual: 50, unit: 'ms' },
-    getValue: readCounter('zk_avg_latency'),
-    wanted: 'on average',
+    readMetric: readCounter('zk_avg_latency'),
+    limitSuffix: 'on average',
     remedy: slowServerSuggestion,
   }),
   defineLoadCheck({
@@ -66,8 +66,8 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'One slow request is harmless. It tells you that the disk or the garbage collection of this server sometimes stops everything. ZooKeeper forgets this number only when it is restarted.',
     source: `${adminGuideUrl} (100 ms is a common alarm, not a published limit)`,
     limit: { usual: 100, unit: 'ms' },
-    getValue: readCounter('zk_max_latency'),
-    wanted: 'for the slowest request since its start',
+    readMetric: readCounter('zk_max_latency'),
+    limitSuffix: 'for the slowest request since its start',
     remedy: slowServerSuggestion,
   }),
   defineLoadCheck({
@@ -78,8 +78,8 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     source: `${adminGuideUrl} (10 is a common alarm, not a published limit)`,
     limit: { usual: 10, unit: 'requests' },
     looks: { times: 7, apart: 10 },
-    getValue: readCounter('zk_outstanding_requests'),
-    wanted: 'waiting',
+    readMetric: readCounter('zk_outstanding_requests'),
+    limitSuffix: 'waiting',
     remedy: slowServerSuggestion,
   }),
   defineLoadCheck({
@@ -89,8 +89,8 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: "ZooKeeper holds all znodes in memory and writes them all into every snapshot. A new leader can't serve until the others have loaded them.",
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 1_000_000, unit: 'znodes' },
-    getValue: readCounter('zk_znode_count'),
-    wanted: '',
+    readMetric: readCounter('zk_znode_count'),
+    limitSuffix: '',
     remedy: suggest`find who makes them:  dcosctl inspect zookeeper FILE --stats`,
   }),
   defineLoadCheck({
@@ -100,11 +100,11 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper holds all data in memory. The more there is, the longer garbage collection, snapshots and elections take.',
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 1024, unit: 'MB' },
-    getValue: counters => {
+    readMetric: counters => {
       const dataSizeBytes = readCounter('zk_approximate_data_size')(counters)
       return dataSizeBytes === undefined ? undefined : Math.round(dataSizeBytes / 1024 / 1024)
     },
-    wanted: 'of data',
+    limitSuffix: 'of data',
     remedy: suggest`find who writes it:  dcosctl inspect zookeeper FILE --stats`,
   }),
   defineLoadCheck({
@@ -114,8 +114,8 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: 'ZooKeeper notifies every client that watches a znode when it changes. Tens of thousands of watches usually come from a client that never removes them.',
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 20_000, unit: 'watches' },
-    getValue: readCounter('zk_watch_count'),
-    wanted: '',
+    readMetric: readCounter('zk_watch_count'),
+    limitSuffix: '',
     remedy: suggest`see how many clients hold them:  echo wchs | nc MASTER 2181`,
   }),
   defineLoadCheck({
@@ -125,12 +125,12 @@ export const zookeeperLoadHealthChecks: readonly HealthCheck[] = [
     why: "Every client takes a file descriptor. When none is left, the server refuses new clients and can't write its log.",
     source: `${adminGuideUrl} (our own limit)`,
     limit: { usual: 80, unit: '% of its file descriptors' },
-    getValue: counters => {
-      const openFiles = readCounter('zk_open_file_descriptor_count')(counters)
+    readMetric: counters => {
+      const openFileCount = readCounter('zk_open_file_descriptor_count')(counters)
       const maxOpenFiles = readCounter('zk_max_file_descriptor_count')(counters)
-      return openFiles === undefined || !maxOpenFiles ? undefined : Math.round((openFiles / maxOpenFiles) * 100)
+      return openFileCount === undefined || !maxOpenFiles ? undefined : Math.round((openFileCount / maxOpenFiles) * 100)
     },
-    wanted: 'in use',
+    limitSuffix: 'in use',
     remedy: `see who is connected, and raise LimitNOFILE of ${dcosUnits.zookeeper} if all of them should be`,
   }),
 ]
@@ -144,7 +144,7 @@ export const znodeSizeHealthCheck: HealthCheck = {
   source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html#Unsafe+Options (half of jute.maxbuffer)',
   limit: { usual: 512, unit: 'KB' },
   async ask({ newestBackups }, maxKib) {
-    const wanted = `at most ${maxKib} KB in each znode`
+    const expected = `at most ${maxKib} KB in each znode`
     const [newestBackup] = await newestBackups()
     const [largestZnode] = (newestBackup?.manifest.objects ?? [])
       .flatMap(({ content }) =>
@@ -153,13 +153,13 @@ export const znodeSizeHealthCheck: HealthCheck = {
       .toSorted((a, b) => b.bytes - a.bytes)
     if (!largestZnode) {
       const saw = "can't tell: there is no backup that says it"
-      return { well: false, saw, wanted, remedy: suggest`take a backup:  dcosctl backup`, severity: 'note' }
+      return { well: false, saw, wanted: expected, remedy: suggest`take a backup:  dcosctl backup`, severity: 'note' }
     }
     const largestKib = largestZnode.bytes / 1024
     const saw = `${Math.floor(largestKib)} KB in ${largestZnode.path}`
-    if (largestKib <= maxKib) return { well: true, saw, wanted }
+    if (largestKib <= maxKib) return { well: true, saw, wanted: expected }
     const remedy = suggest`see what else is large there:  dcosctl inspect zookeeper FILE --stats`
-    return { well: false, saw, wanted, remedy, ...(largestKib < 2 * maxKib && { severity: 'warning' }) }
+    return { well: false, saw, wanted: expected, remedy, ...(largestKib < 2 * maxKib && { severity: 'warning' }) }
   },
 }
 
@@ -179,10 +179,10 @@ export const zookeeperInSyncHealthCheck: HealthCheck = {
     const wanted = `${followerCount} followers in sync, no pending syncs`
     if (followerCount === 0) return { well: true, saw: 'there is one server', wanted }
     const remedy = suggest`see which master lags behind:  dcosctl check zookeeper-quorum`
-    const [synced, waiting] = ['zk_synced_followers', 'zk_pending_syncs'].map(key => leader && readCounter(key)(leader))
-    if (synced === undefined || waiting === undefined)
+    const [synced, pending] = ['zk_synced_followers', 'zk_pending_syncs'].map(key => leader && readCounter(key)(leader))
+    if (synced === undefined || pending === undefined)
       return { well: false, saw: leader ? 'the leader does not report it' : 'no server leads', wanted, remedy }
-    const saw = `${synced} of ${followerCount} in sync, ${waiting} pending syncs`
-    return synced >= followerCount && waiting === 0 ? { well: true, saw, wanted } : { well: false, saw, wanted, remedy }
+    const saw = `${synced} of ${followerCount} in sync, ${pending} pending syncs`
+    return synced >= followerCount && pending === 0 ? { well: true, saw, wanted } : { well: false, saw, wanted, remedy }
   },
 }

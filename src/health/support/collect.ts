@@ -31,7 +31,7 @@ import { formatStatusPage } from '../status-page.ts'
 export interface SupportFile extends RedactedText {
   readonly name: string
   /** The reason why the file could not be collected. */
-  readonly problem?: string
+  readonly collectionError?: string
 }
 
 /** The time range of the logs to collect. */
@@ -50,18 +50,18 @@ export async function collectSupportFiles(
   logPeriod: LogPeriod,
   secretsToRedact: readonly string[],
 ): Promise<readonly SupportFile[]> {
-  const sources = [
+  const fileSources = [
     ...clusterSources(ctx),
     ...(await runSources(ctx)),
     ...listMasterNames(ctx).flatMap(masterSources(ctx, logPeriod)),
   ]
   return Promise.all(
-    sources.map(async ({ name, read }): Promise<SupportFile> => {
+    fileSources.map(async ({ name, read }): Promise<SupportFile> => {
       try {
         return { name, ...redactSecrets(await read(), secretsToRedact) }
       } catch (error) {
-        const problem = errorMessage(error)
-        return { name, problem, ...redactSecrets(`Not available: ${problem}\n`, secretsToRedact) }
+        const collectionError = errorMessage(error)
+        return { name, collectionError, ...redactSecrets(`Not available: ${collectionError}\n`, secretsToRedact) }
       }
     }),
   )
@@ -69,7 +69,7 @@ export async function collectSupportFiles(
 
 /** Formats counters the way `mntr` prints them. */
 const formatCounters = (counters: MntrCounters): string =>
-  [...counters].map(([name, value]) => `${name}\t${value}\n`).join('')
+  [...counters].map(([counterName, counterValue]) => `${counterName}\t${counterValue}\n`).join('')
 const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
 
 function clusterSources(ctx: ClusterContext): readonly Source[] {
@@ -90,8 +90,8 @@ function clusterSources(ctx: ClusterContext): readonly Source[] {
 }
 
 async function describeVersions(ctx: ClusterContext): Promise<string> {
-  const formatVersionLine = async (serviceLabel: string, question: Promise<string | undefined>): Promise<string> =>
-    `${serviceLabel}: ${await question.catch(errorMessage)}`
+  const formatVersionLine = async (serviceLabel: string, version: Promise<string | undefined>): Promise<string> =>
+    `${serviceLabel}: ${await version.catch(errorMessage)}`
   const masterVersionLines = listMasterNames(ctx).flatMap(node => [
     formatVersionLine(`Mesos on ${node}`, fetchMesosVersion(createNodeServiceHttpClient(ctx, node, 'mesos'))),
     formatVersionLine(
@@ -113,7 +113,7 @@ async function describeVersions(ctx: ClusterContext): Promise<string> {
  */
 async function runSources({ file }: ClusterContext): Promise<readonly Source[]> {
   const runs = await listRuns(getRunsFolder(process.env, file.cluster.name))
-  const latest = runs.findLast(run => 'unreadable' in run || ('state' in run && run.state.plan.onFailure === 'pause'))
+  const latest = runs.findLast(run => 'readError' in run || ('state' in run && run.state.plan.onFailure === 'pause'))
   const journal = latest && { name: `${latest.run}.jsonl`, read: () => readFile(getJournalPath(latest.folder), 'utf8') }
   const debugLogSources = runs
     .filter(run => run === latest || run === runs.at(-1))

@@ -28,12 +28,12 @@ export function parseLogPeriod({ since, until }: PeriodFlags, now: Date): LogPer
  */
 const timeWithZonePattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d)?(?:Z|[+-]\d\d:\d\d)$/
 
-function parseTime(flagName: string, text: string, now: Date): Date {
-  const agoSeconds = parseDuration(text)
+function parseTime(flagName: string, flagValue: string, now: Date): Date {
+  const agoSeconds = parseDuration(flagValue)
   const epochMs =
     agoSeconds === undefined
-      ? Date.parse(timeWithZonePattern.test(text) ? text : '')
+      ? Date.parse(timeWithZonePattern.test(flagValue) ? flagValue : '')
       : now.getTime() - agoSeconds * 1000
   if (!Number.isNaN(new Date(epochMs).getTime())) return new Date(epochMs)
-  throw usageError(`--${flagName} ${text} is neither a time such as 2026-11-20T02:00Z nor a duration such as 2h.`)
+  throw usageError(`--${flagName} ${flagValue} is neither a time such as 2026-11-20T02:00Z nor a duration such as 2h.`)
 }

@@ -28,15 +28,15 @@ export async function writeSupportArchive(
   recipients: readonly string[] = [],
 ): Promise<{ readonly file: string }> {
   const { file } = ctx
-  const readers = recipients.length > 0 ? recipients : file.encryption === 'none' ? [] : (file.encryption ?? [])
-  assertValidRecipients(readers)
-  const files = await collectSupportFiles(ctx, logPeriod, await listKnownSecrets(file, process.env))
+  const ageRecipients = recipients.length > 0 ? recipients : file.encryption === 'none' ? [] : (file.encryption ?? [])
+  assertValidRecipients(ageRecipients)
+  const supportFiles = await collectSupportFiles(ctx, logPeriod, await listKnownSecrets(file, process.env))
   const now = new Date()
   const archiveName = `dcosctl-support-${file.cluster.name}-${now.toISOString().slice(0, 19).replaceAll(':', '')}Z`
-  const { ending, bytes } = await packSupportArchive(files, archiveName, readers, now)
-  const archivePath = join(outputFolder, archiveName + ending)
-  writeStderr(`${formatArchiveContents(files)}\n\n`)
-  if (readers.length === 0)
+  const { extension, bytes } = await packSupportArchive(supportFiles, archiveName, ageRecipients, now)
+  const archivePath = join(outputFolder, archiveName + extension)
+  writeStderr(`${formatArchiveContents(supportFiles)}\n\n`)
+  if (ageRecipients.length === 0)
     writeStderr('Whoever gets this archive can read it. To encrypt it for somebody:  --recipient age1…\n')
   if (canPromptUser()) {
     const promptReply = await promptUser(`Press Enter to write ${archivePath}, or Ctrl-C to stop: `)
@@ -68,10 +68,10 @@ function assertValidRecipients(recipients: readonly string[]): void {
 }
 
 export function formatArchiveContents(files: readonly SupportFile[]): string {
-  const rows = files.map(({ name, text, problem, countByKind }) => [
+  const rows = files.map(({ name, text, collectionError, countByKind }) => [
     name,
     formatBytes(Buffer.byteLength(text)),
-    problem ??
+    collectionError ??
       [...countByKind].map(([kind, count]) => `removed: ${kind}${count === 1 ? '' : ` (${count} times)`}`).join(', '),
   ])
   return formatTable(['file', 'size', ''], rows, [32, 9], false)
@@ -86,12 +86,12 @@ async function packSupportArchive(
   topFolderName: string,
   recipients: readonly string[],
   now: Date,
-): Promise<{ readonly ending: string; readonly bytes: Uint8Array }> {
+): Promise<{ readonly extension: string; readonly bytes: Uint8Array }> {
   const tar = pack()
   for (const { name, text } of files) tar.entry({ name: `${topFolderName}/${name}`, mode: 0o600, mtime: now }, text)
   tar.finalize()
   const small = compressStream(bytesToStream(await readStreamToBuffer(tar, maxArchiveBytes)))
-  if (recipients.length === 0) return { ending: '.tar.zst', bytes: await readStreamToBuffer(small, maxArchiveBytes) }
+  if (recipients.length === 0) return { extension: '.tar.zst', bytes: await readStreamToBuffer(small, maxArchiveBytes) }
   const ageStream = createAgeEncrypter(recipients)(small)
-  return { ending: '.tar.zst.age', bytes: await readStreamToBuffer(ageStream, maxArchiveBytes) }
+  return { extension: '.tar.zst.age', bytes: await readStreamToBuffer(ageStream, maxArchiveBytes) }
 }

@@ -44,10 +44,10 @@ export async function planAppsApply(
   if (flags.canary !== undefined && strategy !== 'canary') throw usageError('--canary needs --strategy canary.')
   const canaryOf = strategy === 'canary' ? parseCanarySize(flags.canary ?? '1') : undefined
   const desiredState = await readAppFiles(paths)
-  const emptyFiles = describeEmptyFiles(desiredState.emptyFiles)
-  if (emptyFiles.length > 0 && prune !== undefined)
+  const emptyFileNotes = describeEmptyFiles(desiredState.emptyFiles)
+  if (emptyFileNotes.length > 0 && prune !== undefined)
     throw usageError(
-      [...emptyFiles, '--prune would delete the apps that belong there.'],
+      [...emptyFileNotes, '--prune would delete the apps that belong there.'],
       'write the definitions again',
       'or, to delete those apps, remove their files',
     )
@@ -61,29 +61,29 @@ export async function planAppsApply(
   const files = new Map(desiredApps.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
   const affectedApps = liveApps.filter(({ id }) => files.has(id) || (prune !== undefined && isWithinGroup(id, prune)))
   assertNoUnfinishedDeployment(affectedApps, liveApps)
-  const comparisons = compareApps(desiredApps, affectedApps, settings)
+  const comparedApps = compareApps(desiredApps, affectedApps, settings)
   const mode = prune === undefined ? 'overwrite' : 'mirror'
-  const refusals = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparisons, mode), liveApps, settings)
-  const replacedApps = strategy === 'rolling' ? [] : comparisons.filter(isReplaced)
+  const refusals = predictMarathonRejections(selectAppsToDeploy(desiredApps, comparedApps, mode), liveApps, settings)
+  const replacedApps = strategy === 'rolling' ? [] : comparedApps.filter(isReplaced)
   const { cluster } = ctx.file
-  return buildDeployAppsPlan(comparisons, {
+  return buildDeployAppsPlan(comparedApps, {
     cluster,
     runbook: 'apply-apps',
     title: `Deploy ${desiredApps.length} ${desiredApps.length === 1 ? 'app' : 'apps'} to ${cluster.name} from ${paths.join(', ')}`,
-    origin: 'the files',
-    sourceOf: appId => {
+    sourceLabel: 'the files',
+    getSource: appId => {
       const appSource = files.get(appId)
       if (!appSource) throw refusedError(`No file defines ${appId}.`)
       return appSource
     },
-    blueGreen: replacedApps.length === 0 ? undefined : planBlueGreen(replacedApps, desiredApps, liveApps, canaryOf),
+    blueGreenById: replacedApps.length === 0 ? undefined : planBlueGreen(replacedApps, desiredApps, liveApps, canaryOf),
     mode,
     groups: groupChanges,
-    rollBack: true,
-    accepted: [],
+    rollsBackOnTimeout: true,
+    risks: [],
     timeouts: getGateTimeouts(ctx.file),
     remarks: [
-      ...emptyFiles,
+      ...emptyFileNotes,
       ...refusals,
       ...replacedApps.map(formatBlueGreenPlanNote),
       "If a deployment doesn't end in time, Marathon rolls it back.",
@@ -126,10 +126,10 @@ function planBlueGreen(
   replacedApps: readonly ComparedApp[],
   desiredApps: readonly AppOrPod[],
   liveApps: readonly AppOrPod[],
-  canaryOf: ((totalInstances: number) => number) | undefined,
+  canarySize: ((totalInstances: number) => number) | undefined,
 ): ReadonlyMap<string, BlueGreenOptions> {
-  const balancers = findMarathonLbApps(liveApps)
-  if (balancers.length === 0)
+  const lbAppIds = findMarathonLbApps(liveApps)
+  if (lbAppIds.length === 0)
     throw refusedError('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
   const findAppById = (apps: readonly AppOrPod[], appId: string) => apps.find(app => app.id === appId)
   const obstacles = replacedApps.flatMap(({ id, instancesNow }) => {
@@ -138,8 +138,8 @@ function planBlueGreen(
     const obstacle =
       (desiredApp && liveApp && findBlueGreenObstacle(desiredApp, liveApp, liveApps)) ??
       (findAppById(liveApps, getNextVersionAppId(id)) && `another app has the id ${getNextVersionAppId(id)}`) ??
-      (canaryOf && canaryOf(instancesNow) >= instancesNow
-        ? `a canary of ${canaryOf(instancesNow)} would get all traffic: ${instancesNow} run now`
+      (canarySize && canarySize(instancesNow) >= instancesNow
+        ? `a canary of ${canarySize(instancesNow)} would get all traffic: ${instancesNow} run now`
         : undefined)
     return obstacle === undefined ? [] : [`${id}: ${obstacle}`]
   })
@@ -148,7 +148,7 @@ function planBlueGreen(
       `Two versions can't run side by side. ${obstacles.join('. ')}.`,
       'use --strategy rolling for these',
     )
-  const buildOptions = (instancesNow: number): BlueGreenOptions => ({ canary: canaryOf?.(instancesNow), balancers })
+  const buildOptions = (instancesNow: number): BlueGreenOptions => ({ canary: canarySize?.(instancesNow), lbAppIds })
   return new Map(replacedApps.map(({ id, instancesNow }) => [id, buildOptions(instancesNow)]))
 }
 
@@ -156,12 +156,12 @@ function planBlueGreen(
  * Parses `--canary` into a function from total instances to canary instances.
  * @throws DcosctlError USAGE
  */
-function parseCanarySize(text: string): (totalInstances: number) => number {
-  const [, digits = '', percentSign] = /^(\d{1,5})(%?)$/.exec(text) ?? []
+function parseCanarySize(canaryFlag: string): (totalInstances: number) => number {
+  const [, digits = '', percentSign] = /^(\d{1,5})(%?)$/.exec(canaryFlag) ?? []
   const amount = Number(digits)
   if (amount === 0 || (percentSign && amount > 99))
     throw usageError(
-      `--canary ${text} is neither a number of instances nor a share.`,
+      `--canary ${canaryFlag} is neither a number of instances nor a share.`,
       'such as --canary 2 or --canary 10%',
     )
   return totalInstances => (percentSign ? Math.max(1, Math.floor((totalInstances * amount) / 100)) : amount)

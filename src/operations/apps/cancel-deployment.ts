@@ -14,15 +14,15 @@ import { DeploymentStalledError, waitForAppDeployments } from './deploy/follow-d
 /** Finds a deployment by its id, or by an app or pod that it changes. Marathon allows only one per app at a time. */
 async function findDeployment(ctx: ClusterContext, idOrPath: string): Promise<MarathonDeployment | undefined> {
   const deployments = await fetchDeployments((await findMarathonLeader(ctx)).marathon)
-  const path = idOrPath.replace(/^\/?/, '/')
-  return deployments.find(each => each.id === idOrPath || [...each.affectedApps, ...each.affectedPods].includes(path))
+  const appId = idOrPath.replace(/^\/?/, '/')
+  return deployments.find(each => each.id === idOrPath || [...each.affectedApps, ...each.affectedPods].includes(appId))
 }
 
 /**
  * Returns the plan for `apps cancel`, without changing anything.
  * @throws DcosctlError REFUSED
  */
-export async function planCancelDeployment(ctx: ClusterContext, named: string, onlyStop: boolean): Promise<DcosPlan> {
+export async function planCancelDeployment(ctx: ClusterContext, named: string, noRollback: boolean): Promise<DcosPlan> {
   const deployment = await findDeployment(ctx, named)
   if (!deployment)
     throw refusedError(
@@ -32,7 +32,7 @@ export async function planCancelDeployment(ctx: ClusterContext, named: string, o
   return buildCancelDeploymentPlan(ctx.file.cluster, {
     do: 'cancel-deployment',
     deployment: deployment.id,
-    how: onlyStop ? 'stop' : 'roll-back',
+    how: noRollback ? 'stop' : 'roll-back',
     changes: [
       ...deployment.affectedApps.map(id => ({ kind: 'app' as const, id })),
       ...deployment.affectedPods.map(id => ({ kind: 'pod' as const, id })),
@@ -55,7 +55,7 @@ export const cancelDeploymentHandler: ActionHandler<'cancel-deployment'> = {
     await (how === 'stop' ? cancelDeploymentWithoutRollback : rollBackDeployment)(marathon, deployment)
     for (const affectedApp of changes)
       await waitForAppDeployments(ctx, { ...affectedApp, within }, stepContext).catch((error: unknown) => {
-        throw error instanceof DeploymentStalledError ? new OperationError(error.saw) : error
+        throw error instanceof DeploymentStalledError ? new OperationError(error.progressMessage) : error
       })
     return how === 'stop' ? 'it is stopped' : 'it is rolled back'
   },

@@ -37,13 +37,13 @@ export function findDefinitions(
   if (Array.isArray(top.value)) return top.items.flatMap(arrayElement => findDefinitions(arrayElement, group))
   // GET /v2/apps/ID wraps an app in `app`, and a group's list wraps a pod in `spec`.
   for (const wrapperKey of ['app', 'spec'])
-    if (top.at(wrapperKey, 'id').isThere) return findDefinitions(top.at(wrapperKey), group)
+    if (top.at(wrapperKey, 'id').isSet) return findDefinitions(top.at(wrapperKey), group)
   const declaredId = top.at('id').text
   const id = declaredId ? toAbsoluteAppId(declaredId, group) : ''
   const kind = detectKind(top) ?? fallbackKind
   if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
   // An object without an id is no group, but only a list, like the response to GET /v2/apps, or another program's file.
-  const isList = !top.at('id').isThere && group === undefined
+  const isList = !top.at('id').isSet && group === undefined
   const childDefinitions = lists.flatMap(([list, itemKind]) =>
     top.at(list).items.flatMap(item => (isList ? findDefinitions(item) : findDefinitions(item, id || group, itemKind))),
   )
@@ -55,7 +55,7 @@ export function findDefinitions(
  * have ids too.
  */
 function detectKind(definition: DefinitionValueWithPath): FoundDefinition['kind'] | undefined {
-  const hasAnyField = (...fieldNames: readonly string[]) => fieldNames.some(name => definition.at(name).isThere)
+  const hasAnyField = (...fieldNames: readonly string[]) => fieldNames.some(fieldName => definition.at(fieldName).isSet)
   if (lists.some(([listKey]) => Array.isArray(definition.at(listKey).value))) return 'group'
   if (definition.at('containers').items.length > 0) return 'pod'
   if (hasAnyField('cmd', 'args', 'container', 'cpus', 'mem', 'instances', 'fetch', 'uris')) return 'app'

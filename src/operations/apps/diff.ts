@@ -65,8 +65,8 @@ const mayBeApiResponse = ({ kind, definition }: AppOrPod): boolean =>
 function findFieldsWithNewPorts(oldApp: AppOrPod, newApp: AppOrPod): readonly string[] {
   if (mayBeApiResponse(newApp)) return []
   const listPorts = ({ kind, definition }: AppOrPod) => getServicePorts(normalizeDefinition(kind, definition))
-  const knownPorts = new Set([0, ...listPorts(oldApp).map(({ number }) => number)])
-  return listPorts(newApp).flatMap(({ number, path }) => (knownPorts.has(number) ? [] : String(path[0])))
+  const oldServicePorts = new Set([0, ...listPorts(oldApp).map(({ number }) => number)])
+  return listPorts(newApp).flatMap(({ number, path }) => (oldServicePorts.has(number) ? [] : String(path[0])))
 }
 
 /** Fills in each app's default role. Group settings that `side` lacks are taken from the other side of the diff. */
@@ -103,8 +103,8 @@ export function diffApps(oldSide: Side, newSide: Side): AppsDiff {
     if (!newApp) return []
     if (newApp.kind !== kind) return [{ id, fields: ['kind'] }]
     const changedFields = diffDefinitionFields(kind, newApp.definition, definition, marathonSettings)
-    const fields = [...new Set([...changedFields, ...findFieldsWithNewPorts(oldApp, newApp)])].toSorted()
-    return fields.length > 0 ? [{ id, fields }] : []
+    const allChangedFields = [...new Set([...changedFields, ...findFieldsWithNewPorts(oldApp, newApp)])].toSorted()
+    return allChangedFields.length > 0 ? [{ id, fields: allChangedFields }] : []
   })
   return {
     added: newApps.filter(({ id }) => !oldById.has(id)).map(({ id }) => id),

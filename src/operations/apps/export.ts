@@ -34,9 +34,9 @@ export const buildAppExportFiles = (
 async function assertNoEscapingLinks(folder: string, relativePath: string): Promise<void> {
   const pathSegments = relativePath.split('/')
   for (const depth of pathSegments.keys()) {
-    const ancestor = join(folder, ...pathSegments.slice(0, depth))
-    if (await resolvesOutsideFolder(folder, ancestor))
-      throw usageError(`${ancestor} is a link that leads out of ${folder}.`, 'remove the link, then try again')
+    const ancestorFolder = join(folder, ...pathSegments.slice(0, depth))
+    if (await resolvesOutsideFolder(folder, ancestorFolder))
+      throw usageError(`${ancestorFolder} is a link that leads out of ${folder}.`, 'remove the link, then try again')
   }
 }
 
@@ -45,15 +45,15 @@ async function assertNoEscapingLinks(folder: string, relativePath: string): Prom
  * @throws DcosctlError USAGE if the group has no app
  */
 export async function exportApps(ctx: ClusterContext, folder: string, groupId: string): Promise<readonly string[]> {
-  const files = buildAppExportFiles(await fetchLiveMarathonState(ctx), groupId)
-  if (files.length === 0)
+  const exportFiles = buildAppExportFiles(await fetchLiveMarathonState(ctx), groupId)
+  if (exportFiles.length === 0)
     throw usageError(`Marathon has no app and no pod in ${groupId}.`, suggest`see all apps:  dcos marathon app list`)
-  for (const { path, text } of files) {
+  for (const { path, text } of exportFiles) {
     const filePath = join(folder, path)
     await assertNoEscapingLinks(folder, path)
     await mkdir(dirname(filePath), { recursive: true })
     // Make the file private: definitions often contain secrets that nobody noticed.
     await writeFileAtomically(filePath, text, 0o600)
   }
-  return files.map(({ path }) => join(folder, path))
+  return exportFiles.map(({ path }) => join(folder, path))
 }

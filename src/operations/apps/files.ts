@@ -67,9 +67,9 @@ export function parseDefinitionFile(
 ): DefinitionFile | UnparsableFile {
   // Invalid bytes would be deployed as U+FFFD, and `lint --fix` would write that into the file.
   if (problem) return { file, ...problem }
-  const document = parseDefinitions(file, text)
-  if (!('mistakes' in document)) return { file, text, encoding, ...document }
-  return { file, ...(document.mistakes[0] ?? { line: 1, says: 'its structure is not as expected' }) }
+  const parseResult = parseDefinitions(file, text)
+  if (!('problems' in parseResult)) return { file, text, encoding, ...parseResult }
+  return { file, ...(parseResult.problems[0] ?? { line: 1, says: 'its structure is not as expected' }) }
 }
 
 /**
@@ -93,8 +93,8 @@ async function listFiles(path: string): Promise<readonly string[]> {
     throw usageError(`${path} can't be read: ${errorMessage(error)}.`)
   })
   if (!stats.isDirectory()) return [path]
-  const entries = await readdir(path, { recursive: true, withFileTypes: true })
-  return entries
+  const dirEntries = await readdir(path, { recursive: true, withFileTypes: true })
+  return dirEntries
     .filter(entry => entry.isFile() || entry.isSymbolicLink())
     .filter(({ name }) => /\.(json|ya?ml)$/i.test(name) && name !== lintExceptionsFileName)
     .map(({ parentPath, name }) => join(parentPath, name))
@@ -124,6 +124,6 @@ export function findYamlTooLargeProblem(text: string): string | undefined {
 /** Parses JSON or YAML. Without a file extension, as with a pipe, the content decides which. */
 export function parseDefinitions(file: string, text: string): ParsedDocument {
   if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return parseJsonWithLocations(text)
-  const message = findYamlTooLargeProblem(text)
-  return message === undefined ? parseYamlDocumentsWithLocations(text) : { mistakes: [{ line: 1, says: message }] }
+  const problem = findYamlTooLargeProblem(text)
+  return problem === undefined ? parseYamlDocumentsWithLocations(text) : { problems: [{ line: 1, says: problem }] }
 }

@@ -20,27 +20,27 @@ import { blueGreenReplacedVersionLabel, findMarathonLbApps, getAppLabel } from '
  * Returns the plan for `apps rollback`, without changing anything.
  * @throws DcosctlError REFUSED if the app has no unfinished deployment
  */
-export async function planAppRollback(ctx: ClusterContext, app: string): Promise<DcosPlan> {
+export async function planAppRollback(ctx: ClusterContext, appId: string): Promise<DcosPlan> {
   const { marathon } = await findMarathonLeader(ctx)
-  const newVersionApp = await fetchCurrentDefinition(marathon, 'app', getNextVersionAppId(app))
-  const version = newVersionApp && getAppLabel(newVersionApp, blueGreenReplacedVersionLabel)
-  if (!newVersionApp || version === undefined)
+  const newVersionApp = await fetchCurrentDefinition(marathon, 'app', getNextVersionAppId(appId))
+  const replacedVersion = newVersionApp && getAppLabel(newVersionApp, blueGreenReplacedVersionLabel)
+  if (!newVersionApp || replacedVersion === undefined)
     throw refusedError(
-      `${app} has no unfinished deployment.`,
-      suggest`return to its version in a backup:  dcosctl restore BACKUP --only ${`marathon:${app}`} --how overwrite --plan`,
+      `${appId} has no unfinished deployment.`,
+      suggest`return to its version in a backup:  dcosctl restore BACKUP --only ${`marathon:${appId}`} --how overwrite --plan`,
       suggest`or deploy its file:  dcosctl apps apply FILE`,
     )
-  const balancers = findMarathonLbApps(await fetchLiveApps(ctx))
-  const activeDeployments = await findDeploymentsAffecting(marathon, 'app', getNextVersionAppId(app))
+  const lbAppIds = findMarathonLbApps(await fetchLiveApps(ctx))
+  const deploymentIds = await findDeploymentsAffecting(marathon, 'app', getNextVersionAppId(appId))
   return buildAppRollbackPlan({
     cluster: ctx.file.cluster,
-    app,
-    version,
-    instances: getInstanceCount('app', await fetchDefinitionAtVersion(marathon, app, version)),
+    app: appId,
+    version: replacedVersion,
+    instances: getInstanceCount('app', await fetchDefinitionAtVersion(marathon, appId, replacedVersion)),
     // True if traffic can be moved back gradually. While the new version is still being deployed, Marathon only allows
     // removing it.
-    hasTraffic: getInstanceCount('app', newVersionApp) > 1 && activeDeployments.length === 0 && balancers.length > 0,
-    balancers,
+    nextHasTraffic: getInstanceCount('app', newVersionApp) > 1 && deploymentIds.length === 0 && lbAppIds.length > 0,
+    balancerAppIds: lbAppIds,
     timing: getGateTimeouts(ctx.file).agent,
   })
 }

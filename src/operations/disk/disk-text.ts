@@ -53,11 +53,11 @@ export function formatDiskReport({ disks, deletable, hasHistory }: DiskReport, u
   ].join('\n')
 }
 
-function formatTimeUntilFull(seconds: ReportedDisk['fullIn']): string {
-  if (seconds === undefined) return '?'
-  if (seconds === null) return '-'
-  const days = Math.floor(seconds / 86_400)
-  return days >= 2 ? `${days > 365 ? '>365' : days} days` : formatRoughDuration(seconds)
+function formatTimeUntilFull(secondsUntilFull: ReportedDisk['fullIn']): string {
+  if (secondsUntilFull === undefined) return '?'
+  if (secondsUntilFull === null) return '-'
+  const days = Math.floor(secondsUntilFull / 86_400)
+  return days >= 2 ? `${days > 365 ? '>365' : days} days` : formatRoughDuration(secondsUntilFull)
 }
 
 const formatTopUses = ({ uses }: ReportedDisk): string =>

@@ -33,17 +33,17 @@ export const freeDiskHandler: ActionHandler<'free-disk'> = {
         return {
           freedBytes,
           deletedCount: nodeItems.items.length - keptItems.length,
-          keptItems: keptItems.map(keptItem => `${nodeItems.node} ${formatItem(keptItem)}`),
+          keptItemTexts: keptItems.map(keptItem => `${nodeItems.node} ${formatItem(keptItem)}`),
         }
       } catch (error) {
-        return { failed: `${nodeItems.node}: ${errorMessage(error)}` }
+        return { failureText: `${nodeItems.node}: ${errorMessage(error)}` }
       } finally {
         log(`${++doneCount} of ${formatCount(action.nodes.length, 'node')}`)
       }
     })
-    const failures = nodeResults.flatMap(nodeResult => ('failed' in nodeResult ? [nodeResult.failed] : []))
+    const failures = nodeResults.flatMap(nodeResult => ('failureText' in nodeResult ? [nodeResult.failureText] : []))
     if (failures.length > 0) throw new OperationError(formatShortList(failures, '; '))
-    return formatFreed(nodeResults.flatMap(nodeResult => ('failed' in nodeResult ? [] : [nodeResult])))
+    return formatFreed(nodeResults.flatMap(nodeResult => ('failureText' in nodeResult ? [] : [nodeResult])))
   },
 }
 
@@ -52,14 +52,14 @@ const formatItem = ({ name, says = name }: NodeItems['items'][number]): string =
 interface Freed {
   readonly freedBytes: number
   readonly deletedCount: number
-  readonly keptItems: readonly string[]
+  readonly keptItemTexts: readonly string[]
 }
 
 function formatFreed(nodeResults: readonly Freed[]): string {
-  const keptNames = nodeResults.flatMap(nodeResult => nodeResult.keptItems)
+  const keptTexts = nodeResults.flatMap(nodeResult => nodeResult.keptItemTexts)
   const deletedCount = nodeResults.reduce((sum, nodeResult) => sum + nodeResult.deletedCount, 0)
   const freed = `deleted ${deletedCount}, up to ${formatBytes(nodeResults.reduce((sum, nodeResult) => sum + nodeResult.freedBytes, 0))}`
-  return keptNames.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${formatShortList(keptNames)}`
+  return keptTexts.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${formatShortList(keptTexts)}`
 }
 
 /** Returns the names of the items that still exist. After `delete`, these are the ones that had to be kept. */
@@ -69,13 +69,13 @@ async function runDeleteScript(
   { node, items }: NodeItems,
   mode: 'look' | 'delete',
 ): Promise<readonly string[]> {
-  const output = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
+  const scriptOutput = await runAsRootOnNode(ctx, node, deleteFromDiskScript, {
     purpose: 'deleting unused files',
     variables: { ...getDeletableVariables(limits), kind, how: mode },
     stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
     timeoutMs: timeoutsMs[mode],
   })
-  const lines = output.split('\n').filter(line => line !== '')
+  const lines = scriptOutput.split('\n').filter(line => line !== '')
   if (lines.at(-1) !== 'end') throw new OperationError('the script that deletes from its disks did not finish')
   return lines.slice(0, -1)
 }

@@ -39,8 +39,8 @@ export async function recordFreeSpace(
   const freeSpacePerNode = await mapParallel(nodes, maxParallelNodes, async node =>
     performance.now() < deadlineMs ? measureFreeSpace(ctx, node).catch(() => []) : [],
   )
-  const reading = { at: now.toISOString(), free: Object.fromEntries(freeSpacePerNode.flat()) }
-  await freeSpaceHistoryFile.record(environment, ctx.file.cluster.name, reading)
+  const freeSpaceReading = { at: now.toISOString(), free: Object.fromEntries(freeSpacePerNode.flat()) }
+  await freeSpaceHistoryFile.record(environment, ctx.file.cluster.name, freeSpaceReading)
 }
 
 async function measureFreeSpace(
@@ -52,7 +52,7 @@ async function measureFreeSpace(
     purpose: 'measuring free space',
     runAs: 'login',
     timeoutMs: 10_000,
-    maxBytes: maxOutputBytes,
+    maxOutputBytes,
   })
   return stdout.split('\n').flatMap(line => {
     const [, freeKib, mount] = /^(\d{1,15}) (\/.*)$/.exec(line) ?? []

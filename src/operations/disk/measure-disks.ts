@@ -49,8 +49,8 @@ export async function measureDisks(ctx: ClusterContext, nodeSelection: NodeSelec
 }
 
 async function measureNodes(ctx: ClusterContext, nodes: readonly NodeName[]): Promise<readonly MeasuredNode[]> {
-  const variables = getMeasureVariables(getDiskPruneLimits(ctx))
-  const scriptOptions = { purpose: 'measuring its disks', variables, timeoutMs }
+  const scriptVariables = getMeasureVariables(getDiskPruneLimits(ctx))
+  const scriptOptions = { purpose: 'measuring its disks', variables: scriptVariables, timeoutMs }
   const progressLine = createProgressLine(process.stderr)
   let doneCount = 0
   const emit = () => progressLine.show(`Measuring disks: ${doneCount++} of ${formatCount(nodes.length, 'node')}`)

@@ -57,7 +57,7 @@ interface MeasuredDisk {
 
 export interface NodeDisksAndDeletableItems {
   readonly disks: readonly MeasuredDisk[]
-  readonly deletable: ReadonlyMap<DeletableDiskItemKind, readonly DeletableDiskItem[]>
+  readonly itemsByKind: ReadonlyMap<DeletableDiskItemKind, readonly DeletableDiskItem[]>
 }
 
 /** A limit on the disks parsed per node, higher than the script can report. */
@@ -74,11 +74,11 @@ export function parseNodeDisks(output: string): NodeDisksAndDeletableItems {
   if (!rows.some(([rowKind]) => rowKind === 'end'))
     throw new OperationError('the script that looks at its disks did not finish')
   const diskByMount = new Map<string, MeasuredDisk & { readonly uses: { what: string; bytes: number | null }[] }>()
-  const deletable = new Map<DeletableDiskItemKind, DeletableDiskItem[]>()
-  for (const [rowKind, ...fields] of rows) {
-    if (rowKind === 'item') addItem(deletable, fields)
+  const itemsByKind = new Map<DeletableDiskItemKind, DeletableDiskItem[]>()
+  for (const [rowKind, ...rowFields] of rows) {
+    if (rowKind === 'item') addItem(itemsByKind, rowFields)
     if (rowKind !== 'disk' && rowKind !== 'use' && rowKind !== 'docker') continue
-    const [kib = '', freeKib = '', mount = '', category = '', usageText = ''] = fields
+    const [kib = '', freeKib = '', mount = '', category = '', usageText = ''] = rowFields
     if (mount === '' || !isCount(kib) || !isCount(freeKib)) continue
     if (!diskByMount.has(mount) && diskByMount.size === maxDisks) continue
     const disk = diskByMount.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(freeKib) * 1024, uses: [] }
@@ -88,12 +88,12 @@ export function parseNodeDisks(output: string): NodeDisksAndDeletableItems {
       disk.uses.push({ what: dockerNames.get(category) ?? `Docker ${category}`, bytes: parseDockerSize(usageText) })
   }
   for (const { uses } of diskByMount.values()) uses.sort((a, b) => sortSize(b) - sortSize(a))
-  return { disks: [...diskByMount.values()], deletable }
+  return { disks: [...diskByMount.values()], itemsByKind }
 }
 
-function addUse(uses: { what: string; bytes: number | null }[], category: string, bytes: number | null): void {
-  const lastUse = uses.at(-1)
-  if (lastUse?.what !== category) uses.push({ what: category, bytes })
+function addUse(diskUses: { what: string; bytes: number | null }[], category: string, bytes: number | null): void {
+  const lastUse = diskUses.at(-1)
+  if (lastUse?.what !== category) diskUses.push({ what: category, bytes })
   else lastUse.bytes = lastUse.bytes === null || bytes === null ? null : lastUse.bytes + bytes
 }
 

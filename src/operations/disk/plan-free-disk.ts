@@ -32,12 +32,12 @@ export function planFreeDisk(
     const address = ctx.nodes.get(measurement.node)?.address
     return 'error' in measurement || address === undefined ? [] : [{ ...measurement, address }]
   })
-  const { plannedNodes, isAll } = pickBiggestItems(
+  const { plannedNodes, includesAllItems } = pickBiggestItems(
     onlyMount === undefined ? measuredNodes : filterByMount(onlyMount.replace(/(.)\/+$/, '$1'), measuredNodes),
   )
-  const itemGroups = plannedNodes.flatMap(({ deletable }) => [...deletable])
-  if (itemGroups.length === 0) return undefined
-  const deletesKind = (wantedKind: string) => itemGroups.some(([itemKind]) => itemKind === wantedKind)
+  const itemsPerKind = plannedNodes.flatMap(({ itemsByKind }) => [...itemsByKind])
+  if (itemsPerKind.length === 0) return undefined
+  const deletesKind = (wantedKind: string) => itemsPerKind.some(([itemKind]) => itemKind === wantedKind)
   const failedNodes = nodes.flatMap(measurement => ('error' in measurement ? [measurement.node] : []))
   const { disk } = ctx.file
   return buildFreeDiskPlan({
@@ -55,7 +55,7 @@ export function planFreeDisk(
       deletesKind('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
       deletesKind('zookeeper') &&
         `The newest ${disk.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
-      (!isAll || itemGroups.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
+      (!includesAllItems || itemsPerKind.some(([, items]) => items.length >= maxDeletableItemsPerKind)) &&
         'There is more than one run can delete. Run it again for the rest.',
       failedNodes.length > 0 && `Not included, because they can't be reached: ${formatShortList(failedNodes)}.`,
     ),
@@ -75,11 +75,11 @@ function filterByMount<N extends NodeDisksAndDeletableItems>(mount: string, node
     )
   return nodes.map(node => ({
     ...node,
-    deletable: new Map([...node.deletable].filter(([itemKind]) => isDeletableKindOnMount(node, itemKind, mount))),
+    itemsByKind: new Map([...node.itemsByKind].filter(([itemKind]) => isDeletableKindOnMount(node, itemKind, mount))),
   }))
 }
 
-type NodeDeletables = Pick<NodeDisksAndDeletableItems, 'deletable'>
+type NodeDeletables = Pick<NodeDisksAndDeletableItems, 'itemsByKind'>
 
 /**
  * Picks the biggest deletable items for the plan, up to its limit, plus all of ZooKeeper's files: a snapshot must not
@@ -87,20 +87,20 @@ type NodeDeletables = Pick<NodeDisksAndDeletableItems, 'deletable'>
  */
 function pickBiggestItems<N extends NodeDeletables>(
   nodes: readonly N[],
-): { readonly plannedNodes: readonly N[]; readonly isAll: boolean } {
-  const allItems = nodes.flatMap(({ deletable }) =>
-    [...deletable].flatMap(([itemKind, items]) => (itemKind === 'zookeeper' ? [] : items)),
+): { readonly plannedNodes: readonly N[]; readonly includesAllItems: boolean } {
+  const allItems = nodes.flatMap(({ itemsByKind }) =>
+    [...itemsByKind].flatMap(([itemKind, items]) => (itemKind === 'zookeeper' ? [] : items)),
   )
-  if (allItems.length <= maxPlannedItems) return { plannedNodes: nodes, isAll: true }
+  if (allItems.length <= maxPlannedItems) return { plannedNodes: nodes, includesAllItems: true }
   const biggestItems = new Set(allItems.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxPlannedItems))
   const plannedNodes = nodes.map(measuredNode => ({
     ...measuredNode,
-    deletable: new Map(
-      [...measuredNode.deletable].flatMap(([itemKind, items]) => {
+    itemsByKind: new Map(
+      [...measuredNode.itemsByKind].flatMap(([itemKind, items]) => {
         const pickedItems = itemKind === 'zookeeper' ? items : items.filter(item => biggestItems.has(item))
         return pickedItems.length > 0 ? [[itemKind, pickedItems] as const] : []
       }),
     ),
   }))
-  return { plannedNodes, isAll: false }
+  return { plannedNodes, includesAllItems: false }
 }

@@ -17,8 +17,8 @@ export function buildDiskReport({ nodes, noAgents }: DiskMeasurements, past: rea
   )
   return {
     disks,
-    deletable: measuredNodes.flatMap(({ node, deletable }) =>
-      [...deletable].map(([kind, deletableItems]) => ({
+    deletable: measuredNodes.flatMap(({ node, itemsByKind }) =>
+      [...itemsByKind].map(([kind, deletableItems]) => ({
         node,
         kind,
         count: deletableItems.length,

@@ -18,7 +18,7 @@ const emptySubtree = ({ path }: ActionOf<'delete-service-znodes'>): DesiredSubtr
   znodes: new Map(),
   ancestors: [],
   ephemerals: new Set(),
-  ttls: 0,
+  ttlZnodeCount: 0,
   members: 0,
 })
 
@@ -29,9 +29,9 @@ const mirrorRule = ({ upTo }: ActionOf<'delete-service-znodes'>): SubtreeRestore
 
 export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> = {
   async probe(action, ctx) {
-    const leftovers = await withBatchClient(ctx, batchClient => countRemaining(batchClient, action))
-    if (leftovers.znodes === 0) return 'in-place'
-    return leftovers.obstacle === undefined ? 'absent' : { unclear: leftovers.obstacle }
+    const remainingZnodes = await withBatchClient(ctx, batchClient => countRemaining(batchClient, action))
+    if (remainingZnodes.znodes === 0) return 'in-place'
+    return remainingZnodes.obstacle === undefined ? 'absent' : { unclear: remainingZnodes.obstacle }
   },
 
   async perform(action, ctx, { token, signal, log }) {
@@ -41,15 +41,15 @@ export const deleteServiceZnodesHandler: ActionHandler<'delete-service-znodes'> 
       const { obstacle } = await countRemaining(batchClient, action)
       if (obstacle !== undefined) throw new OperationError(`${obstacle}. None was deleted`)
       const options = {
-        fence: await readLockFenceZnode(batchClient, token),
+        lockFence: await readLockFenceZnode(batchClient, token),
         hasCredentials,
-        hasContainers: false,
+        supportsContainers: false,
         signal,
         log,
       }
       const { removed } = await reconcileSubtree(batchClient, emptySubtree(action), mirrorRule(action), options)
-      const leftovers = await countRemaining(batchClient, action)
-      if (leftovers.znodes > 0) throw new OperationError(`${leftovers.znodes} znodes are still in ${action.path}`)
+      const remaining = await countRemaining(batchClient, action)
+      if (remaining.znodes > 0) throw new OperationError(`${remaining.znodes} znodes are still in ${action.path}`)
       return `znodes deleted: ${removed}`
     }
     return withBatchClient(ctx, deleteZnodes, { signal })
@@ -62,11 +62,11 @@ async function countRemaining(
   action: ActionOf<'delete-service-znodes'>,
 ): Promise<{ znodes: number; obstacle?: string }> {
   const { difference } = await compareSubtree(batchClient, emptySubtree(action), mirrorRule(action))
-  const { liveTree, stays, unseen } = difference
-  const znodes = liveTree.znodes + unseen.length
-  if (unseen.length > 0) return { znodes, obstacle: `${unseen.length} znodes in ${action.path} can't be read` }
-  if (stays.ephemeral > 0) return { znodes, obstacle: `a client is connected and holds znodes in ${action.path}` }
-  if (stays.later.length > 0)
-    return { znodes, obstacle: `${stays.later.length} znodes in ${action.path} were created after the plan was made` }
+  const { liveTree, kept, unreadable } = difference
+  const znodes = liveTree.znodeCount + unreadable.length
+  if (unreadable.length > 0) return { znodes, obstacle: `${unreadable.length} znodes in ${action.path} can't be read` }
+  if (kept.ephemeralCount > 0) return { znodes, obstacle: `a client is connected and holds znodes in ${action.path}` }
+  if (kept.later.length > 0)
+    return { znodes, obstacle: `${kept.later.length} znodes in ${action.path} were created after the plan was made` }
   return { znodes }
 }

@@ -14,7 +14,7 @@ export interface DiscoveredFrameworks {
   readonly frameworks: readonly FrameworkSummary[]
   /** The number of agents that are not registered now, so their reservations are unknown. */
   readonly agentsAway: number
-  readonly znodes: Pick<ServiceZnodeScan, 'unreadable' | 'upTo'>
+  readonly znodes: Pick<ServiceZnodeScan, 'unreadable' | 'lastZxid'>
 }
 
 /**
@@ -23,17 +23,17 @@ export interface DiscoveredFrameworks {
  */
 export async function discoverFrameworks(ctx: ClusterContext): Promise<DiscoveredFrameworks> {
   const mesosLeader = await findLeadingMaster(ctx)
-  const mesos = createNodeServiceHttpClient(ctx, mesosLeader, 'mesos')
-  const [mesosFrameworks, reservations, { unreachable }, znodes] = await Promise.all([
-    fetchFrameworks(mesos),
-    fetchReservations(mesos),
+  const mesosClient = createNodeServiceHttpClient(ctx, mesosLeader, 'mesos')
+  const [mesosFrameworks, reservations, { unreachable }, znodeScan] = await Promise.all([
+    fetchFrameworks(mesosClient),
+    fetchReservations(mesosClient),
     getMasterHealth(ctx, mesosLeader),
     scanServiceZnodes(ctx),
   ])
   return {
-    frameworks: summarizeFrameworks(mesosFrameworks, reservations, znodes.services),
-    agentsAway: reservations.awaitedCount + unreachable,
-    znodes,
+    frameworks: summarizeFrameworks(mesosFrameworks, reservations, znodeScan.summaryByService),
+    agentsAway: reservations.awaitedAgentCount + unreachable,
+    znodes: znodeScan,
   }
 }
 
@@ -68,8 +68,8 @@ function findUsageReason(
  * @throws Error if the framework has come back
  */
 export async function assertFrameworkNotInUse(ctx: ClusterContext, frameworkAndRoles: FrameworkResources) {
-  const mesos = await getMesosLeaderClient(ctx)
-  const usageReason = findUsageReason(frameworkAndRoles, await fetchFrameworks(mesos))
+  const mesosClient = await getMesosLeaderClient(ctx)
+  const usageReason = findUsageReason(frameworkAndRoles, await fetchFrameworks(mesosClient))
   if (usageReason !== undefined) throw new OperationError(`${usageReason}. Nothing was freed in this step`)
-  return mesos
+  return mesosClient
 }

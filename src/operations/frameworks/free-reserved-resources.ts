@@ -41,8 +41,8 @@ async function probeReserved(
   action: FreeAction,
   isTargeted: ResourceFilter,
 ): Promise<StepProbeResult> {
-  const resources = await listReserved(await getMesosLeaderClient(ctx), action, isTargeted)
-  if (resources) return resources.length > 0 ? 'absent' : 'in-place'
+  const reservedResources = await listReserved(await getMesosLeaderClient(ctx), action, isTargeted)
+  if (reservedResources) return reservedResources.length > 0 ? 'absent' : 'in-place'
   return { unclear: `the agent ${action.agent} is not registered, so dcosctl can't tell what is reserved there` }
 }
 
@@ -50,9 +50,9 @@ type Free = (mesos: HttpService, agentId: string, resources: readonly MesosResou
 
 async function free(ctx: ClusterContext, action: FreeAction, isTargeted: ResourceFilter, release: Free): Promise<void> {
   const mesos = await assertFrameworkNotInUse(ctx, action)
-  const resources = await listReserved(mesos, action, isTargeted)
-  if (!resources) throw new OperationError(`the agent ${action.agent} is not registered`)
-  if (resources.length > 0) await release(mesos, action.agent, resources)
+  const reservedResources = await listReserved(mesos, action, isTargeted)
+  if (!reservedResources) throw new OperationError(`the agent ${action.agent} is not registered`)
+  if (reservedResources.length > 0) await release(mesos, action.agent, reservedResources)
   // Verify right away: Mesos updates its own list before it responds.
   const stillReserved = await listReserved(mesos, action, isTargeted)
   if (stillReserved?.length !== 0)

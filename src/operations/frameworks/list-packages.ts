@@ -64,19 +64,19 @@ export async function fetchPackageUpgrades(
  * @throws DcosctlError REFUSED if another package installs and upgrades this one
  */
 export function assertNotManagedByOtherPackage(appId: string, release: PackageRelease | undefined): void {
-  const manager = release?.manager?.packageName
-  if (manager) throw refusedError(`Only the package ${manager} can upgrade ${appId}.`, 'use its own commands')
+  const managerName = release?.manager?.packageName
+  if (managerName) throw refusedError(`Only the package ${managerName} can upgrade ${appId}.`, 'use its own commands')
 }
 
 /** Lists the packages from Marathon's labels, so that there is a list even if Cosmos fails. */
 export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: string): Promise<PackageList> {
   if (dcosVersion !== undefined && !/^\d+\.\d+(\.\d+)?$/.test(dcosVersion))
     throw usageError(`--dcos ${dcosVersion} is not a version such as 2.2.1.`)
-  const dcos = dcosVersion ?? (await fetchDcosVersionsOfMasters(ctx)).at(-1) ?? null
+  const targetDcosVersion = dcosVersion ?? (await fetchDcosVersionsOfMasters(ctx)).at(-1) ?? null
   const installedApps = (await fetchAppStatuses((await findMarathonLeader(ctx)).marathon)).flatMap(
-    ({ id: app, labels = {} }) => {
-      const { DCOS_PACKAGE_NAME: name, DCOS_PACKAGE_VERSION: version } = labels
-      return name && version ? [{ app, name, version }] : []
+    ({ id: appId, labels = {} }) => {
+      const { DCOS_PACKAGE_NAME: packageName, DCOS_PACKAGE_VERSION: version } = labels
+      return packageName && version ? [{ app: appId, name: packageName, version }] : []
     },
   )
   const toUnknownUpgrades = (error: unknown): UnknownUpgrades => ({
@@ -86,10 +86,10 @@ export async function listInstalledPackages(ctx: ClusterContext, dcosVersion?: s
   })
   const packages = await mapParallel(installedApps, maxConcurrentCosmosRequests, async installedPackage => ({
     ...installedPackage,
-    ...getPackageUpgradeNeedForDcos(installedPackage.name, installedPackage.version, dcos),
+    ...getPackageUpgradeNeedForDcos(installedPackage.name, installedPackage.version, targetDcosVersion),
     ...(await fetchPackageUpgrades(ctx, installedPackage).catch(toUnknownUpgrades)),
   }))
-  return { dcos, packages: packages.toSorted((a, b) => a.app.localeCompare(b.app)) }
+  return { dcos: targetDcosVersion, packages: packages.toSorted((a, b) => a.app.localeCompare(b.app)) }
 }
 
 export function formatPackageList({ dcos, packages }: PackageList, useColours: boolean): string {
@@ -101,8 +101,8 @@ export function formatPackageList({ dcos, packages }: PackageList, useColours: b
     pkg.needsUpgrade === 'yes' ? `yes, to ${pkg.atLeast}` : pkg.needsUpgrade,
   ])
   const failedPackages = packages.filter(pkg => pkg.upgradesTo === null)
-  const problemLines = [...Map.groupBy(failedPackages, ({ problem }) => problem)].flatMap(([problem, group]) =>
-    wrapText(`${formatShortList(group.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
+  const problemLines = [...Map.groupBy(failedPackages, ({ problem }) => problem)].flatMap(([problem, affected]) =>
+    wrapText(`${formatShortList(affected.map(({ app }) => app))}: ${problem}`, defaultWrapColumns),
   )
   const nextSteps = uniqueSuggestions(failedPackages.flatMap(({ remedy }) => remedy ?? []))
   if (packages.some(pkg => pkg.upgradesTo && pkg.newer.length > 0))

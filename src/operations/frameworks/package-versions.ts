@@ -32,19 +32,19 @@ export function findPackageUpgrades(
   releaseByVersion: ReadonlyMap<string, number>,
   directTargets: readonly string[],
 ): PackageUpgradeCandidates {
-  const currentRelease = releaseByVersion.get(currentVersion)
+  const releaseNumber = releaseByVersion.get(currentVersion)
   // A duplicate release number means several repositories, each with its own numbering.
-  const hasOrder = currentRelease !== undefined && new Set(releaseByVersion.values()).size === releaseByVersion.size
+  const hasOrder = releaseNumber !== undefined && new Set(releaseByVersion.values()).size === releaseByVersion.size
   const isHigherVersion = (version: string) => isOlderVersion(currentVersion, version)
   const isLater = (version: string) =>
-    hasOrder ? (releaseByVersion.get(version) ?? currentRelease) > currentRelease : isHigherVersion(version)
+    hasOrder ? (releaseByVersion.get(version) ?? releaseNumber) > releaseNumber : isHigherVersion(version)
   const isNewer = (version: string) => isHigherVersion(version) && (isLater(version) || directTargets.includes(version))
-  const versions = [...releaseByVersion.keys()].toSorted((a, b) => compareVersions(b, a))
-  const newer = versions.filter(isNewer)
+  const versionsHighestFirst = [...releaseByVersion.keys()].toSorted((a, b) => compareVersions(b, a))
+  const newerVersions = versionsHighestFirst.filter(isNewer)
   return {
-    upgradesTo: newer.filter(version => directTargets.includes(version)),
-    newer,
-    unclear: versions.filter(version => !isNewer(version) && isHigherVersion(version) !== isLater(version)),
+    upgradesTo: newerVersions.filter(version => directTargets.includes(version)),
+    newer: newerVersions,
+    unclear: versionsHighestFirst.filter(version => !isNewer(version) && isHigherVersion(version) !== isLater(version)),
   }
 }
 
@@ -59,10 +59,10 @@ export function findUpgradePath(
 ): readonly string[] {
   const paths = new Map<string, readonly string[]>([[fromVersion, []]])
   // Breadth-first search: the loop also visits the entries that it adds.
-  for (const [reached, path] of paths)
+  for (const [reached, upgradePath] of paths)
     for (const { version, upgradesFrom } of releases)
       if (!paths.has(version) && isOlderVersion(reached, version) && isVersionListedOrWildcard(upgradesFrom, reached))
-        paths.set(version, [...path, version])
+        paths.set(version, [...upgradePath, version])
   return paths.get(toVersion) ?? []
 }
 
@@ -99,9 +99,9 @@ export function getPackageUpgradeNeedForDcos(
   packageVersion: string,
   dcos: string | null,
 ): PackageUpgradeNeedForDcos {
-  const atLeast = oldestTested.get(packageName)
+  const minVersion = oldestTested.get(packageName)
   const bareVersion = /^v?(\d.*)/.exec(packageVersion)?.[1]
-  if (!atLeast || !bareVersion || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
-  if (!isOlderVersion(bareVersion, atLeast)) return { needsUpgrade: 'no' }
-  return isOlderVersion(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast }
+  if (!minVersion || !bareVersion || !dcos || !isOlderVersion(dcos, '2.3')) return { needsUpgrade: 'unknown' }
+  if (!isOlderVersion(bareVersion, minVersion)) return { needsUpgrade: 'no' }
+  return isOlderVersion(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast: minVersion }
 }

@@ -34,14 +34,14 @@ export async function planFrameworkCleanup(
   frameworkName: string,
   reason: string | undefined,
 ): Promise<DcosPlan> {
-  const discovery = await discoverFrameworks(ctx)
-  const framework = findRemovableFramework(discovery, frameworkName)
+  const discoveredFrameworks = await discoverFrameworks(ctx)
+  const framework = findRemovableFramework(discoveredFrameworks, frameworkName)
   await assertNotInMarathon(ctx, framework)
   const { cluster } = ctx.file
-  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discovery), {
+  const plan = buildFrameworkCleanupPlan(await buildCleanupTarget(ctx, framework, discoveredFrameworks), {
     cluster: { name: cluster.name, id: cluster.id },
     masters: listMasterNames(ctx),
-    notes: buildNotes(framework, discovery),
+    notes: buildNotes(framework, discoveredFrameworks),
     accepted: reason === undefined ? [] : [{ what: 'framework-removed', by: whoami().user, reason }],
     timing: getGateTimeouts(ctx.file).cluster,
   })
@@ -97,12 +97,12 @@ async function assertNotInMarathon(ctx: ClusterContext, framework: FrameworkSumm
 async function buildCleanupTarget(
   ctx: ClusterContext,
   framework: FrameworkSummary,
-  discovery: DiscoveredFrameworks,
+  discoveredFrameworks: DiscoveredFrameworks,
 ): Promise<FrameworkToCleanUp> {
   const { name, key, reservations, znodes } = framework
   return {
     name,
-    key,
+    frameworkKey: key,
     agents: reservations.map(({ agent: id, hostname, roles, volumes }) => ({
       node: getAgentName(ctx, { id, address: hostname }),
       id,
@@ -111,7 +111,7 @@ async function buildCleanupTarget(
     })),
     znodes: znodes && {
       path: znodes.path,
-      upTo: formatHex(discovery.znodes.upTo),
+      upToZxid: formatHex(discoveredFrameworks.znodes.lastZxid),
       backup: await planBackupBeforeFrameworkChange(ctx, await discoverCluster(ctx)),
     },
   }
@@ -119,11 +119,11 @@ async function buildCleanupTarget(
 
 export async function planBackupBeforeFrameworkChange(
   ctx: ClusterContext,
-  facts: ClusterFactsWithoutAgents,
+  clusterFacts: ClusterFactsWithoutAgents,
 ): Promise<BackupBeforeChange> {
   assertValidRecipients(ctx.file)
   const store = await ctx.store()
-  return planBackupBeforeChange(facts, { store: store.where, encryption: ctx.file.encryption ?? 'none' })
+  return planBackupBeforeChange(clusterFacts, { store: store.where, encryption: ctx.file.encryption ?? 'none' })
 }
 
 function buildNotes(

@@ -57,18 +57,18 @@ export async function planPackageUpgrade(
   rawAppId: string,
   flags: PackageUpgradeFlags,
 ): Promise<DcosPlan> {
-  const id = toAbsoluteAppId(rawAppId)
+  const appId = toAbsoluteAppId(rawAppId)
   const timeoutSeconds = parseDurationFlag('timeout', flags.timeout ?? '1h')
   const reason = flags.reason?.trim()
   const [facts, { apps, settings }] = await Promise.all([discoverCluster(ctx), fetchLiveMarathonState(ctx)])
-  const liveApp = apps.find(marathonApp => marathonApp.id === id)?.definition
-  if (!liveApp) throw refusedError(`Marathon has no app ${id}.`, listSuggestion)
+  const liveApp = apps.find(marathonApp => marathonApp.id === appId)?.definition
+  if (!liveApp) throw refusedError(`Marathon has no app ${appId}.`, listSuggestion)
   const name = getAppLabel(liveApp, 'DCOS_PACKAGE_NAME')
   const version = getAppLabel(liveApp, 'DCOS_PACKAGE_VERSION')
-  if (!name || !version) throw refusedError(`${id} was not installed from a package.`, listSuggestion)
+  if (!name || !version) throw refusedError(`${appId} was not installed from a package.`, listSuggestion)
 
-  const targetRelease = await chooseRelease(ctx, { app: id, name, version }, flags.to, Boolean(reason))
-  assertNotManagedByOtherPackage(id, targetRelease)
+  const targetRelease = await chooseRelease(ctx, { app: appId, name, version }, flags.to, Boolean(reason))
+  assertNotManagedByOtherPackage(appId, targetRelease)
   const minDcosVersion = targetRelease.minDcosReleaseVersion
   if (minDcosVersion && facts.masters.some(master => !master.version || isOlderVersion(master.version, minDcosVersion)))
     throw refusedError(
@@ -80,21 +80,21 @@ export async function planPackageUpgrade(
   const { definition, source, options } = await renderAppFromPackage(ctx, liveApp, targetRelease, optionsFile)
   assertSameFrameworkName(liveApp, definition)
   const changeByField = describeDifferences(liveApp, definition, settings)
-  const installedRendering = await renderAppFromPackage(ctx, liveApp, { name, version }).catch(() => undefined)
-  const manualEdits = installedRendering && describeDifferences(liveApp, installedRendering.definition, settings)
+  const renderedInstalledApp = await renderAppFromPackage(ctx, liveApp, { name, version }).catch(() => undefined)
+  const manualEdits = renderedInstalledApp && describeDifferences(liveApp, renderedInstalledApp.definition, settings)
   const plan = buildPackageUpgradePlan(facts, {
-    id,
-    from: version,
-    oldVersion: getDefinitionVersion(liveApp),
+    id: appId,
+    oldPackageVersion: version,
+    oldAppVersion: getDefinitionVersion(liveApp),
     source,
-    changes: [...changeByField.values()],
+    changedFields: [...changeByField.values()],
     lost: manualEdits && [...manualEdits.keys()].filter(field => changeByField.has(field)),
     ignoredOptions: findIgnoredOptions(tryParseJson(options.reveal()), targetRelease.config),
     canGoBack: isVersionListedOrWildcard(targetRelease.downgradesTo, version),
     hasPlans: { before: hasSdkPlans(liveApp), after: hasSdkPlans(definition) },
-    remarks: predictMarathonRejections([{ kind: 'app', id, definition, dependsOn: [] }], apps, settings),
+    extraNotes: predictMarathonRejections([{ kind: 'app', id: appId, definition, dependsOn: [] }], apps, settings),
     accepted: reason ? [{ what: 'undocumented-path', by: whoami().user, reason }] : [],
-    backup: await planBackupBeforeFrameworkChange(ctx, facts),
+    backupOptions: await planBackupBeforeFrameworkChange(ctx, facts),
     timeouts: getGateTimeouts(ctx.file),
     timeoutSeconds,
   })
@@ -123,16 +123,16 @@ async function chooseRelease(
     )
   if (upgradesTo.includes(to) || allowsAnyPath) return fetchRelease(to)
   const upgradePath = findUpgradePath(version, to, await mapParallel(newer, maxConcurrentCosmosRequests, fetchRelease))
-  const buildCommand = (stepVersion: string) => shell`dcosctl frameworks upgrade ${app} --to ${stepVersion}`
+  const buildUpgradeCommand = (stepVersion: string) => shell`dcosctl frameworks upgrade ${app} --to ${stepVersion}`
   if (upgradePath.length > 0)
     throw refusedError(
       `${name} allows no direct step from ${version} to ${to}.`,
-      ...upgradePath.map((step, index) => suggest`${index === 0 ? 'first' : 'then'}:  ${buildCommand(step)}`),
+      ...upgradePath.map((step, index) => suggest`${index === 0 ? 'first' : 'then'}:  ${buildUpgradeCommand(step)}`),
     )
   throw refusedError(
     `${name} allows no step from ${version} to ${to}, and the repositories have no way around.`,
     suggest`add the versions in between:  dcos package repo add NAME URL`,
-    suggest`or, if you know that it works:  ${buildCommand(to)} --accept undocumented-path --reason '…'`,
+    suggest`or, if you know that it works:  ${buildUpgradeCommand(to)} --accept undocumented-path --reason '…'`,
   )
 }
 
@@ -157,14 +157,14 @@ function describeDifferences(
   const oldFields = normalizeDefinition('app', oldApp, settings)
   const newFields = normalizeDefinition('app', newApp, settings)
   const changeEntries = diffDefinitionFields('app', oldApp, newApp, settings).flatMap((field): [string, string][] => {
-    const [a = {}, b = {}] = [oldFields[field], newFields[field]]
-    if (typeof a === 'number' && typeof b === 'number') return [[field, `${field} (${a} to ${b})`]]
-    if (!isObject(a) || !isObject(b)) return [[field, field]]
-    return Object.keys({ ...a, ...b })
-      .filter(subKey => !subKey.startsWith('DCOS_PACKAGE_') && !isDeepStrictEqual(a[subKey], b[subKey]))
+    const [oldValue = {}, b = {}] = [oldFields[field], newFields[field]]
+    if (typeof oldValue === 'number' && typeof b === 'number') return [[field, `${field} (${oldValue} to ${b})`]]
+    if (!isObject(oldValue) || !isObject(b)) return [[field, field]]
+    return Object.keys({ ...oldValue, ...b })
+      .filter(subKey => !subKey.startsWith('DCOS_PACKAGE_') && !isDeepStrictEqual(oldValue[subKey], b[subKey]))
       .map(subKey => {
         const fieldPath = withoutLineBreaks(`${field}.${subKey}`)
-        return [fieldPath, `${fieldPath}${subKey in a ? '' : ' (new)'}${subKey in b ? '' : ' (removed)'}`]
+        return [fieldPath, `${fieldPath}${subKey in oldValue ? '' : ' (new)'}${subKey in b ? '' : ' (removed)'}`]
       })
   })
   return new Map(changeEntries)
@@ -174,7 +174,7 @@ function describeDifferences(
  * Returns the names of the options that the package's schema doesn't have, such as `storage.host-volume`, never their
  * values. Cosmos silently ignores them. `schema` is the package's `config`, a JSON Schema.
  */
-function findIgnoredOptions(options: unknown, schema: unknown, prefix = ''): readonly string[] {
+function findIgnoredOptions(options: unknown, schema: unknown, namePrefix = ''): readonly string[] {
   if (!isObject(options) || !isObject(schema) || !isObject(schema.properties)) return []
   const { properties } = schema
   // Report no unknown names if the schema section accepts arbitrary ones, or defines more options conditionally.
@@ -182,7 +182,7 @@ function findIgnoredOptions(options: unknown, schema: unknown, prefix = ''): rea
     isObject(schema.additionalProperties) ||
     ['patternProperties', 'dependencies', 'oneOf', 'anyOf', 'allOf'].some(keyword => keyword in schema)
   return Object.entries(options).flatMap(([name, value]) => {
-    if (Object.hasOwn(properties, name)) return findIgnoredOptions(value, properties[name], `${prefix}${name}.`)
-    return allowsAnyName ? [] : [withoutLineBreaks(prefix + name)]
+    if (Object.hasOwn(properties, name)) return findIgnoredOptions(value, properties[name], `${namePrefix}${name}.`)
+    return allowsAnyName ? [] : [withoutLineBreaks(namePrefix + name)]
   })
 }

@@ -27,8 +27,8 @@ const servicePlanSchema = z.object({
 })
 
 export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }, ctx) => {
-  const wanted = 'its plans are complete'
-  const { scheduler, command } = await findScheduler(ctx, app)
+  const expectedText = 'its plans are complete'
+  const { scheduler, serviceCli } = await findScheduler(ctx, app)
   const planNames = await fetchServiceJson(scheduler, '/v1/plans', z.array(z.string()))
   // Check only the `deploy` and `recovery` plans. An `update` plan is served as `deploy`; others, such as `backup-s3`,
   // only run on request.
@@ -38,16 +38,16 @@ export const sdkPlansCompleteCheck: GateCheck<'plans-complete'> = async ({ app }
     // Treat these HTTP statuses as success, because they still carry a plan: 202 is incomplete (503 in old versions),
     // and 417 has errors.
     const status = [202, 417, 503].includes(response.status) ? 200 : response.status
-    const obstacle = findObstacle(parseJsonResponse(scheduler, path, { ...response, status }, servicePlanSchema))
-    if (obstacle)
+    const blocker = findObstacle(parseJsonResponse(scheduler, path, { ...response, status }, servicePlanSchema))
+    if (blocker)
       return {
         well: false,
-        saw: `the plan ${planName} ${obstacle}`,
-        wanted,
-        remedy: suggest`see the plan:  ${command} plan status ${planName}`,
+        saw: `the plan ${planName} ${blocker}`,
+        wanted: expectedText,
+        remedy: suggest`see the plan:  ${serviceCli} plan status ${planName}`,
       }
   }
-  return { well: true, saw: wanted, wanted }
+  return { well: true, saw: expectedText, wanted: expectedText }
 }
 
 function findObstacle({ status, errors, phases }: z.output<typeof servicePlanSchema>): string | undefined {
@@ -56,18 +56,18 @@ function findObstacle({ status, errors, phases }: z.output<typeof servicePlanSch
   if (errors.length > 0) return `has errors (${formatShortList(invalidFields)})`
   if (status === 'COMPLETE') return undefined
   const steps = phases.flatMap(phase => phase.steps)
-  const openSteps = steps.filter(step => step.status !== 'COMPLETE')
-  if (openSteps.length === 0) return `is ${status}`
-  const awaitedSteps = openSteps.filter((step, index) => index === 0 || step.status !== 'PENDING')
-  const awaitedText = formatShortList(awaitedSteps.map(step => `${step.name} (${step.status})`))
-  return `waits for ${awaitedText}, ${steps.length - openSteps.length} of ${steps.length} done`
+  const incompleteSteps = steps.filter(step => step.status !== 'COMPLETE')
+  if (incompleteSteps.length === 0) return `is ${status}`
+  const awaitedSteps = incompleteSteps.filter((step, index) => index === 0 || step.status !== 'PENDING')
+  const awaitedStepsText = formatShortList(awaitedSteps.map(step => `${step.name} (${step.status})`))
+  return `waits for ${awaitedStepsText}, ${steps.length - incompleteSteps.length} of ${steps.length} done`
 }
 
 /** Finds the scheduler the way Admin Router routes `/service/NAME` after a login (dcos/dcos adminrouter, cache.lua). */
 async function findScheduler(
   ctx: ClusterContext,
   appId: string,
-): Promise<{ scheduler: HttpService; command: ShellCommand }> {
+): Promise<{ scheduler: HttpService; serviceCli: ShellCommand }> {
   const { marathon } = await findMarathonLeader(ctx)
   const [app, [task, extraTask], agents] = await Promise.all([
     fetchCurrentDefinition(marathon, 'app', appId),
@@ -83,7 +83,7 @@ async function findScheduler(
   const getLabelOrId = (labelKey: string) => getAppLabel(app, labelKey) ?? appId
   return {
     scheduler: createNodeServiceHttpClient(ctx, agent.name, { ports: [port], label: `The scheduler of ${appId}` }),
-    command: shell`dcos ${getLabelOrId('DCOS_PACKAGE_NAME')} --name=${getLabelOrId('DCOS_SERVICE_NAME')}`,
+    serviceCli: shell`dcos ${getLabelOrId('DCOS_PACKAGE_NAME')} --name=${getLabelOrId('DCOS_SERVICE_NAME')}`,
   }
 }
 
@@ -102,7 +102,7 @@ export const addSdkPlanStateToStallErrors = (handler: ActionHandler<'put-app'>):
         stepContext.signal,
       ).catch(() => undefined)
       throw planVerdict?.well === false
-        ? new DeploymentStalledError(`${error.saw}; ${planVerdict.saw}`, error.deployments)
+        ? new DeploymentStalledError(`${error.progressMessage}; ${planVerdict.saw}`, error.deployments)
         : error
     }),
 })

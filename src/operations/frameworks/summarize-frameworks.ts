@@ -63,8 +63,8 @@ export function summarizeFrameworks(
       (a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state),
     )
     const [mainRegistration] = registrations
-    const held = reservedByKey.get(key) ?? []
-    const users = held.flatMap(({ role }) => findFrameworksUsingRole(role, frameworks)).filter(user => user !== key)
+    const reserved = reservedByKey.get(key) ?? []
+    const users = reserved.flatMap(({ role }) => findFrameworksUsingRole(role, frameworks)).filter(user => user !== key)
     return {
       name: mainRegistration?.name ?? key,
       key,
@@ -72,7 +72,7 @@ export function summarizeFrameworks(
       removedAt: mainRegistration?.removedAt ?? null,
       isConnected: registrations.some(({ isConnected }) => isConnected),
       tasks: registrations.reduce((sum, { tasks }) => sum + tasks, 0),
-      reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(sumReservations),
+      reservations: [...Map.groupBy(reserved, ({ agent }) => agent).values()].map(sumReservations),
       sharedBy: [...new Set(users)].sort(),
       znodes: znodes.get(key) ?? null,
     }
@@ -89,30 +89,30 @@ export const findFrameworksUsingRole = (role: string, frameworks: readonly Mesos
  * framework can register with that role, and its cleanup would delete the service's volumes. Falls back to the only
  * framework that uses the role, then to the role itself.
  */
-function findRoleOwner(role: string, frameworks: readonly MesosFramework[], isThere: (key: string) => boolean): string {
-  const service = getServiceNameFromRole(role)
-  if (service !== undefined && isThere(service)) return service
+function findRoleOwner(role: string, frameworks: readonly MesosFramework[], isKnown: (key: string) => boolean): string {
+  const serviceName = getServiceNameFromRole(role)
+  if (serviceName !== undefined && isKnown(serviceName)) return serviceName
   const [firstFramework, ...otherFrameworks] = findFrameworksUsingRole(role, frameworks)
   if (otherFrameworks.length > 0) return role
-  return firstFramework ?? service ?? role
+  return firstFramework ?? serviceName ?? role
 }
 
 type Held = ReservedResource & { readonly agent: string; readonly hostname: string }
 
-function sumReservations(held: readonly Held[]): ReservedOnAgent {
+function sumReservations(resources: readonly Held[]): ReservedOnAgent {
   const sumResource = (name: string) =>
-    held.reduce((total, { resource }) => total + (resource.name === name ? (resource.scalar?.value ?? 0) : 0), 0)
-  const [{ agent, hostname } = { agent: '', hostname: '' }] = held
+    resources.reduce((total, { resource }) => total + (resource.name === name ? (resource.scalar?.value ?? 0) : 0), 0)
+  const [{ agent, hostname } = { agent: '', hostname: '' }] = resources
   return {
     agent,
     hostname,
-    roles: [...new Set(held.map(({ role }) => role))].sort(),
+    roles: [...new Set(resources.map(({ role }) => role))].sort(),
     cpus: sumResource('cpus'),
     mem: sumResource('mem'),
     disk: sumResource('disk'),
-    volumes: held.flatMap(({ role, resource }) => {
-      const id = getPersistentVolumeId(resource)
-      return id === undefined ? [] : [{ id, role, mib: resource.scalar?.value ?? 0 }]
+    volumes: resources.flatMap(({ role, resource }) => {
+      const volumeId = getPersistentVolumeId(resource)
+      return volumeId === undefined ? [] : [{ id: volumeId, role, mib: resource.scalar?.value ?? 0 }]
     }),
   }
 }

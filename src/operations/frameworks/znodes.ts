@@ -21,22 +21,22 @@ export interface ServiceZnodeSummary {
 
 export interface ServiceZnodeScan {
   /** Each service's znodes, keyed by the name after `/dcos-service-`. */
-  readonly services: ReadonlyMap<string, ServiceZnodeSummary>
+  readonly summaryByService: ReadonlyMap<string, ServiceZnodeSummary>
   /** Paths that the cluster file's ZooKeeper user may not read. */
   readonly unreadable: readonly string[]
   /** The zxid of the last transaction that the scan saw. */
-  readonly upTo: bigint
+  readonly lastZxid: bigint
 }
 
 export async function scanServiceZnodes(ctx: ClusterContext): Promise<ServiceZnodeScan> {
-  const services = new Map<string, ServiceZnodeSummary>()
+  const summaryByService = new Map<string, ServiceZnodeSummary>()
   const { unreadable, bounds } = await withBatchClient(ctx, batchClient =>
     walkZnodes(batchClient, '/', {
       isWanted: path => path.startsWith(serviceZnodePrefix),
-      onZnode: znode => add(services, znode),
+      onZnode: znode => add(summaryByService, znode),
     }),
   )
-  return { services, unreadable: unreadable.map(znodeKeyToPath), upTo: bounds.last }
+  return { summaryByService, unreadable: unreadable.map(znodeKeyToPath), lastZxid: bounds.last }
 }
 
 function add(summaryByService: Map<string, ServiceZnodeSummary>, { path, data, stat }: WalkedZnode): void {

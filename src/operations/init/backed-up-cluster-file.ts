@@ -55,11 +55,11 @@ export async function readBackedUpClusterFileAndHosts(
   const { cluster, key } = await findSigned(store, name, signerAndIdentity.signer)
   const catalog = await openCatalog(store, cluster, { signers: [parseSigner(key)] })
   const skipped: string[] = []
-  let signedCount = 0
+  let signedBackupCount = 0
   for await (const entry of catalog.newestFirst()) {
     if (entry.kind === 'damaged') skipped.push(`${entry.backup} was skipped: ${entry.reason}.`)
     if (entry.kind !== 'whole' || entry.signed.by !== 'trusted') continue
-    signedCount++
+    signedBackupCount++
     const { backup, manifest } = entry
     const fileObject = manifest.objects.find(object => hasObjectKind(object, 'cluster-file'))
     const hosts = manifest.objects.find(object => hasObjectKind(object, 'known-hosts'))
@@ -73,7 +73,7 @@ export async function readBackedUpClusterFileAndHosts(
     const read = (object: BackupObject) => readText(store, entry, object, signerAndIdentity.identity)
     return { manifest, key, clusterFile: await read(fileObject), hosts: hosts && (await read(hosts)), skipped }
   }
-  const failureMessage = `${signedCount} backups of ${name} were signed by ${signerAndIdentity.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
+  const failureMessage = `${signedBackupCount} backups of ${name} were signed by ${signerAndIdentity.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
   throw nothingWrittenError('CHECK_FAILED', [failureMessage, ...skipped.slice(0, 5)], askClusterSuggestion)
 }
 
@@ -98,10 +98,10 @@ async function findSigned(
 async function readText(
   store: Store,
   { backup, manifest }: AssessedBackup,
-  object: BackupObject,
+  backupObject: BackupObject,
   identityPath: string | undefined,
 ): Promise<string> {
-  const isEncrypted = object.name.endsWith('.age')
+  const isEncrypted = backupObject.name.endsWith('.age')
   if (isEncrypted && identityPath === undefined)
     throw nothingWrittenError(
       'USAGE',
@@ -109,6 +109,6 @@ async function readText(
       suggest`name the file that age-keygen wrote:  --age-identity FILE`,
     )
   const decrypt = isEncrypted && identityPath !== undefined ? await loadAgeDecrypter(identityPath) : undefined
-  const plainStream = readBackupObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
-  return (await readStreamToBuffer(plainStream, maxFileBytes)).toString()
+  const plaintextStream = readBackupObject({ store, cluster: manifest.cluster.name, backup }, backupObject, decrypt)
+  return (await readStreamToBuffer(plaintextStream, maxFileBytes)).toString()
 }

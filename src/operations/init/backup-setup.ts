@@ -35,7 +35,7 @@ export interface BackupSetupFlags extends BucketFlags {
 interface NewAgeKey {
   readonly path: string
   readonly recipient: string
-  readonly identity: Secret
+  readonly privateKey: Secret
 }
 
 interface BackupSetup extends StoreAndEncryptionSettings {
@@ -65,13 +65,13 @@ export async function planBackupSetup(flags: BackupSetupFlags, path: string): Pr
     )
   for (const recipient of recipients) checkRecipient(recipient)
   const store = parseStoreFlag(flags.store, flags)
-  const newKey = keyFile === undefined ? undefined : await generateAgeKey(await checkKeyFile(keyFile, store, path))
+  const newAgeKey = keyFile === undefined ? undefined : await generateAgeKey(await checkKeyFile(keyFile, store, path))
   await assertPathCreatable(path)
   if ('directory' in store && (await isSameFile(store.directory, path)))
     throw usageError('--store names the cluster file.', 'choose another folder')
   await assertStoreUsable(store)
-  const allRecipients = [...new Set([...(newKey ? [newKey.recipient] : []), ...recipients])]
-  return { store, encryption: isUnencrypted ? 'none' : allRecipients, newKey }
+  const allRecipients = [...new Set([...(newAgeKey ? [newAgeKey.recipient] : []), ...recipients])]
+  return { store, encryption: isUnencrypted ? 'none' : allRecipients, newKey: newAgeKey }
 }
 
 const isSameFile = async (path: string, otherPath: string): Promise<boolean> =>
@@ -81,14 +81,14 @@ const isSameFile = async (path: string, otherPath: string): Promise<boolean> =>
  * Validates a recipient. Errors only quote what looks like a public key, because people paste the private one by
  * mistake.
  */
-function checkRecipient(text: string): void {
-  if (!/^age1\w+$/.test(text))
+function checkRecipient(recipient: string): void {
+  if (!/^age1\w+$/.test(recipient))
     throw usageError(
       '--encrypt-to takes the public key of age, which begins with age1.',
       suggest`print it from a key file:  age-keygen -y FILE`,
     )
-  const problem = findRecipientProblem(text)
-  if (problem !== undefined) throw usageError(`--encrypt-to ${text} ${problem}`)
+  const problem = findRecipientProblem(recipient)
+  if (problem !== undefined) throw usageError(`--encrypt-to ${recipient} ${problem}`)
 }
 
 /** Validates the path for a new age key, and returns it as an absolute path. */
@@ -121,7 +121,7 @@ async function checkKeyFile(rawPath: string, store: StoreSetting, clusterFilePat
 async function generateAgeKey(path: string): Promise<NewAgeKey> {
   const { generateX25519Identity, identityToRecipient } = await import('age-encryption')
   const privateKey = await generateX25519Identity()
-  return { path, recipient: await identityToRecipient(privateKey), identity: new Secret(privateKey) }
+  return { path, recipient: await identityToRecipient(privateKey), privateKey: new Secret(privateKey) }
 }
 
 /**
@@ -139,11 +139,11 @@ export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile
       undoSteps.push(() => rmdir(store.directory))
     }
     if (newKey) {
-      const { path, recipient, identity } = newKey
+      const { path, recipient, privateKey } = newKey
       // Write the key in the format of age-keygen.
       await writeNewPrivateFile(
         path,
-        `# created: ${new Date().toISOString()}\n# public key: ${recipient}\n${identity.reveal()}\n`,
+        `# created: ${new Date().toISOString()}\n# public key: ${recipient}\n${privateKey.reveal()}\n`,
       )
       undoSteps.push(() => rm(path))
       await fsyncFolder(dirname(path))

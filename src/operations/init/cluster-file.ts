@@ -18,14 +18,14 @@ export interface StoreAndEncryptionSettings {
 }
 
 interface ClusterFileParts {
-  readonly settings: string
+  readonly settingsYaml: string
   /** Comments for the end of the file. */
-  readonly hints: readonly string[]
+  readonly trailingComments: readonly string[]
 }
 
 interface FileOptions {
   /** The path of the JSON schema that editors use to complete and validate the file. */
-  readonly schema: string
+  readonly schemaPath: string
   readonly backups?: StoreAndEncryptionSettings | undefined
   readonly zookeeper?: ZookeeperSecuritySettings | undefined
 }
@@ -45,21 +45,21 @@ export function assertNoClusterFile(path: string): void {
 /** Writes a new cluster file, with comments that explain it. @throws DcosctlError USAGE if it can't be written */
 export async function writeClusterFile(
   path: string,
-  { settings, hints }: ClusterFileParts,
-  { schema, backups, zookeeper }: FileOptions,
+  { settingsYaml, trailingComments }: ClusterFileParts,
+  { schemaPath, backups, zookeeper }: FileOptions,
 ): Promise<void> {
-  const text = [
-    `# yaml-language-server: $schema=${schema}`,
+  const clusterFileText = [
+    `# yaml-language-server: $schema=${schemaPath}`,
     '# The cluster file of dcosctl. Every key is checked; dcosctl says what it does not know.',
-    settings + (zookeeper ? stringify({ zookeeper }, { lineWidth: 0 }) : ''),
+    settingsYaml + (zookeeper ? stringify({ zookeeper }, { lineWidth: 0 }) : ''),
     '# Where backups go, and for whom they are encrypted (age recipients, or the word none):',
     backups ? stringify({ store: backups.store, encryption: backups.encryption }, { lineWidth: 0 }) : storeSuggestions,
-    ...hints,
+    ...trailingComments,
   ].join('\n')
-  const parseResult = parseClusterFile(text)
+  const parseResult = parseClusterFile(clusterFileText)
   if ('findings' in parseResult)
     throw new Error(`the cluster file that was made has findings: ${JSON.stringify(parseResult.findings)}`)
-  await writeNewPrivateFile(path, text)
+  await writeNewPrivateFile(path, clusterFileText)
 }
 
 /**
@@ -103,43 +103,43 @@ const upgradeSuggestions = `# The node upgrade script that the bootstrap node ge
 
 export const formatEnsembleClusterFile = (
   { members, access, isWithoutSudo }: DiscoveredEnsemble,
-  id: string,
-  name = 'zookeeper',
+  clusterId: string,
+  clusterName = 'zookeeper',
 ): ClusterFileParts => ({
-  settings: stringify({
+  settingsYaml: stringify({
     kind: 'zookeeper',
-    cluster: { name, id },
+    cluster: { name: clusterName, id: clusterId },
     members,
     ssh: { ...toClusterFileSshSection(access), ...(isWithoutSudo && { sudo: false }) },
   }),
-  hints: [],
+  trailingComments: [],
 })
 
 export const formatConnectionStringClusterFile = (
-  connect: string,
+  connectionString: string,
   id: string,
   name = 'zookeeper',
 ): ClusterFileParts => ({
-  settings: stringify({ kind: 'zookeeper', cluster: { name, id }, connect }, { lineWidth: 0 }),
-  hints: [],
+  settingsYaml: stringify({ kind: 'zookeeper', cluster: { name, id }, connect: connectionString }, { lineWidth: 0 }),
+  trailingComments: [],
 })
 
 export function formatDcosClusterFile(
-  { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
+  { clusterId, clusterName, masters, agents, access, jumpMasterAddress }: DiscoveredCluster,
   nameOverride: string | undefined,
 ): ClusterFileParts {
-  const settings = stringify({
+  const settingsYaml = stringify({
     cluster: { name: nameOverride ?? sanitizeClusterName(clusterName), id: clusterId },
     masters: masters.map(({ name: masterName, address, host }) => ({
       name: masterName,
       address,
       host,
-      ...(address === jumpMaster && { jump: 'none' }),
+      ...(address === jumpMasterAddress && { jump: 'none' }),
     })),
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
     ssh: toClusterFileSshSection(access),
   })
-  return { settings, hints: [upgradeSuggestions] }
+  return { settingsYaml, trailingComments: [upgradeSuggestions] }
 }
 
 /** Returns Mesos' name for the cluster, with invalid characters replaced by dashes. */

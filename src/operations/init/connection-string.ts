@@ -37,7 +37,7 @@ export interface ConnectedEnsemble {
  */
 export async function queryServersOfConnectionString(
   connectionString: string,
-  zookeeper: ZookeeperSecuritySettings | undefined,
+  security: ZookeeperSecuritySettings | undefined,
   mayLackChroot: boolean,
 ): Promise<ConnectedEnsemble> {
   const parsedConnection = parseConnectionString(connectionString)
@@ -45,7 +45,7 @@ export async function queryServersOfConnectionString(
     throw usageError(`--connect ${parsedConnection.problem}.`, suggest`for example:  --connect zk1:2181,zk2:2181/solr`)
   const connect = formatConnectionString(parsedConnection)
   const cluster = { name: 'zookeeper', id: '00000000-0000-0000-0000-000000000000' }
-  const clusterFile = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper })
+  const clusterFile = connectionStringFileSchema.parse({ kind: 'zookeeper', cluster, connect, zookeeper: security })
   const ctx = createClusterContext(clusterFile, process.env)
   const servers = await queryEveryServer(ctx).catch(withFlags)
   assertOneEnsemble(servers)
@@ -65,15 +65,15 @@ function withFlags(error: unknown): never {
 }
 
 async function queryEveryServer(ctx: ClusterContext): Promise<readonly ConnectedServer[]> {
-  const results = await Promise.allSettled(
+  const serverResults = await Promise.allSettled(
     ctx.file.masters.map(async ({ name, address }) => ({
       name,
       address,
       mode: (await fetchZookeeperState(ctx, name)).mode,
     })),
   )
-  const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []))
-  if (errors.length === 0) return results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  const errors = serverResults.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []))
+  if (errors.length === 0) return serverResults.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
   const suggestions = errors.flatMap(error => findErrorSuggestion(error) ?? [])
   throw refusedError(
     [...new Set(errors.map(error => `${errorMessage(error).replace(/\.$/, '')}.`))],

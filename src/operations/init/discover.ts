@@ -56,7 +56,7 @@ export interface DiscoveredCluster {
   readonly agents: readonly FoundNode[]
   readonly access: DiscoveredSshSettings
   /** The address of the master through which the other nodes are reached. */
-  readonly jumpMaster: string | undefined
+  readonly jumpMasterAddress: string | undefined
 }
 
 const timeoutMs = 30_000
@@ -92,31 +92,31 @@ async function discoverDcos(
   runAs: RunAs,
   log: (message: string) => void,
 ): Promise<DiscoveredCluster> {
-  const firstNode = hosts.firstNode.name
-  const host = await hosts.host(firstNode)
+  const firstName = hosts.firstNode.name
+  const host = await hosts.host(firstName)
   const { clusterId, detectIp } = await identifyMaster(host, runAs)
   if ((await host.run(detectStrictModeScript, { purpose: 'checking for strict mode', runAs, timeoutMs })).exit === 0)
     throw initRefusal(strictModeUnsupportedMessage)
-  if (detectIp !== firstNode) await hosts.reachFirst(detectIp)
-  const exhibitorRows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, firstNode, 'exhibitor'))
+  if (detectIp !== firstName) await hosts.reachFirst(detectIp)
+  const exhibitorRows = await fetchExhibitorStatus(createNodeServiceHttpClient({ hosts }, firstName, 'exhibitor'))
   const masterAddresses = [...new Set([...exhibitorRows.map(({ hostname }) => hostname), detectIp])]
   log(`Masters: ${masterAddresses.join(', ')}.`)
 
   throwFirstLoginFailure(await hosts.reachOthers(masterAddresses.filter(address => address !== detectIp)))
-  const getLoginName = (address: string) => (address === detectIp ? firstNode : address)
+  const getLoginName = (address: string) => (address === detectIp ? firstName : address)
   const masters = await mapParallel(masterAddresses, maxParallelNodes, async address => {
     const master = await hosts.host(getLoginName(address))
     const masterIdentity = await identifyMaster(master, runAs)
     if (masterIdentity.clusterId !== clusterId)
-      throw initRefusal(`${master.name} belongs to cluster ${masterIdentity.clusterId}, ${firstNode} to ${clusterId}.`)
+      throw initRefusal(`${master.name} belongs to cluster ${masterIdentity.clusterId}, ${firstName} to ${clusterId}.`)
     if (masterIdentity.detectIp !== address)
       throw wrongAddressError(master.name, `${masterIdentity.detectIp}, but the other masters know it as ${address}`)
     return { hostname: await readHostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
   })
-  const leaderAddress = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, firstNode, 'mesos'))
+  const leaderAddress = await fetchReportedLeader(createNodeServiceHttpClient({ hosts }, firstName, 'mesos'))
   const leaderName = getLoginName(masterAddresses.find(address => address === leaderAddress) ?? detectIp)
   const mesos = createNodeServiceHttpClient({ hosts }, leaderName, 'mesos')
-  const [mesosName, listedAgents] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
+  const [clusterName, listedAgents] = await Promise.all([fetchMesosClusterName(mesos), fetchRegisteredAgents(mesos)])
   log(`Agents: ${listedAgents.length}.`)
   const agentAddresses = listedAgents.map(({ address }) => address)
   const agents = await discoverAgents(hosts, agentAddresses, log)
@@ -125,14 +125,14 @@ async function discoverDcos(
     nodes
       .map(({ hostname, ...node }) => ({ name: nameByAddress.get(node.address) ?? hostname, ...node }))
       .toSorted((a, b) => compareNamesNaturally(a.name, b.name))
-  const jumpMaster = hosts.firstNode.jump === 'none' ? detectIp : undefined
+  const jumpMasterAddress = hosts.firstNode.jumpHosts === 'none' ? detectIp : undefined
   return {
     clusterId,
-    clusterName: mesosName,
+    clusterName,
     masters: nameAndSortNodes(masters),
     agents: nameAndSortNodes(agents),
     access: hosts.access,
-    jumpMaster,
+    jumpMasterAddress,
   }
 }
 
@@ -183,5 +183,5 @@ async function identifyMaster(
   return { clusterId, detectIp }
 }
 
-const wrongAddressError = (node: string, outputDescription: string): DcosctlError =>
-  initRefusal(`detect_ip on ${node} prints ${outputDescription}.`, `on ${node}, correct ${detectIpFile}`)
+const wrongAddressError = (nodeName: string, outputDescription: string): DcosctlError =>
+  initRefusal(`detect_ip on ${nodeName} prints ${outputDescription}.`, `on ${nodeName}, correct ${detectIpFile}`)

@@ -67,14 +67,14 @@ export async function discoverEnsemble(
   )
   hostPool.firstNode = { ...hostPool.firstNode, address: firstServer.address }
   const loginFailures = await hostPool.reachOthers(peerSshHosts)
-  const failedIpv6 = [...loginFailures.keys()].find(isIPv6)
-  if (failedIpv6 !== undefined)
+  const failedIpv6Address = [...loginFailures.keys()].find(isIPv6)
+  if (failedIpv6Address !== undefined)
     throw initRefusal(
-      `The server lines have only the IPv6 address ${failedIpv6} of a member, and the login there failed: ${errorMessage(loginFailures.get(failedIpv6))}`,
+      `The server lines have only the IPv6 address ${failedIpv6Address} of a member, and the login there failed: ${errorMessage(loginFailures.get(failedIpv6Address))}`,
       `on ${host.name}, give each member's IPv6 and IPv4 address the same name in /etc/hosts or in DNS`,
     )
   throwFirstLoginFailure(loginFailures)
-  const peerLookups = peers.map(async (peer, index) =>
+  const peerServerPromises = peers.map(async (peer, index) =>
     findServer(
       await hostPool.host(peerSshHosts[index] ?? ''),
       { as, usesTls },
@@ -82,7 +82,7 @@ export async function discoverEnsemble(
       firstServer.clientPort,
     ),
   )
-  const allServers = [firstServer, ...(await Promise.all(peerLookups))].toSorted(
+  const allServers = [firstServer, ...(await Promise.all(peerServerPromises))].toSorted(
     (a, b) => (a.myid ?? 0) - (b.myid ?? 0),
   )
   const formatServerIds = ({ servers }: RunningServer) => servers.map(({ id }) => id).join(', ')
@@ -93,7 +93,7 @@ export async function discoverEnsemble(
       `compare the server lines of ${differingServer.dynamicConfig ?? differingServer.config} on both`,
     )
   const members = allServers.map(server =>
-    toMember(server, allServers, server === firstServer ? hostPool.firstNode.jump : undefined),
+    toMember(server, allServers, server === firstServer ? hostPool.firstNode.jumpHosts : undefined),
   )
   const isWithoutSudo = as === 'login' && (await ownsAllServers(allServers))
   if (isWithoutSudo) log('The login user runs ZooKeeper, so checks and backups work without sudo. A restore needs it.')
@@ -124,7 +124,7 @@ export const matchesZooCfgServerLine = (
 async function findServer(
   host: Host,
   { as, usesTls }: { readonly as: InspectionUser; readonly usesTls: boolean },
-  isMatch: (setup: ZookeeperSetup) => boolean,
+  isWantedServer: (setup: ZookeeperSetup) => boolean,
   preferredPort?: number,
 ): Promise<RunningServer> {
   const { addresses, processes } = await listZookeeperProcesses(host, as)
@@ -132,7 +132,7 @@ async function findServer(
     processes.map(async process => ({ ...(await readSetupOfProcess(host, as, process)), process })),
   )
   const matches = setupResults.flatMap(setupResult =>
-    setupResult.status === 'fulfilled' && isMatch(setupResult.value) ? [setupResult.value] : [],
+    setupResult.status === 'fulfilled' && isWantedServer(setupResult.value) ? [setupResult.value] : [],
   )
   const server =
     matches.length === 1 ? matches[0] : matches.find(match => preferredPort && hasClientPort(match, preferredPort))
@@ -194,13 +194,13 @@ function noServerError(
       'start it: init learns its settings from the process',
       "dcosctl can't work with servers in containers or inside other programs yet",
     )
-  const serverTexts = setupResults.flatMap(outcome =>
+  const serverDescriptions = setupResults.flatMap(outcome =>
     outcome.status === 'fulfilled'
       ? [`port ${outcome.value.clientPort ?? outcome.value.secureClientPort} (myid ${outcome.value.myid ?? 'none'})`]
       : [],
   )
   return initRefusal(
-    `${matchCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${serverTexts.join(' and ')} there.`,
+    `${matchCount === 0 ? 'The server that is meant does not run' : 'Several servers run'} on ${name}. ZooKeeper is on ${serverDescriptions.join(' and ')} there.`,
     suggest`${matchCount === 0 ? 'start it, or name another' : 'name one'}:  dcosctl init --zookeeper ${`${name}:PORT`}`,
   )
 }
@@ -208,46 +208,46 @@ function noServerError(
 const resolveScript = readScript(import.meta, 'resolve-name.sh')
 
 /** Resolves a name on the member itself, because this host may not know the name. It prefers IPv4. */
-export async function resolveOnHost(host: Host, name: string): Promise<string> {
-  if (isIPv4(name)) return name
+export async function resolveOnHost(host: Host, hostName: string): Promise<string> {
+  if (isIPv4(hostName)) return hostName
   const { stdout } = await host.run(resolveScript, {
     purpose: "resolving a member's name",
     runAs: 'login',
-    variables: { name },
+    variables: { name: hostName },
     timeoutMs,
   })
   const [address = ''] = stdout.split(/\s/)
   if (isIP(address)) return address
-  throw initRefusal(`${host.name} knows no address of the member ${name}.`, 'add it to DNS, or to /etc/hosts there')
+  throw initRefusal(`${host.name} knows no address of the member ${hostName}.`, 'add it to DNS, or to /etc/hosts there')
 }
 
 /**
  * Returns the host name if it resolves to this address here, else the address. Names are preferred because known_hosts
  * and ~/.ssh/config then use them too.
  */
-const preferResolvableName = (name: string, address: string): Promise<string> =>
-  lookup(name, { family: 4 }).then(
-    resolved => (resolved.address === address ? name : address),
+const preferResolvableName = (hostName: string, address: string): Promise<string> =>
+  lookup(hostName, { family: 4 }).then(
+    dnsAnswer => (dnsAnswer.address === address ? hostName : address),
     () => address,
   )
 
 function toMember(
   server: RunningServer,
   allServers: readonly RunningServer[],
-  jump: string | undefined,
+  jumpHost: string | undefined,
 ): EnsembleMember {
   const { myid, address, host, process, config, dataDir, dataLogDir, clientPort, clientHost = '' } = server
   const ownServerLines = allServers.flatMap(({ servers }) => servers.filter(({ id }) => id === myid))
-  const knownAs = [...new Set(ownServerLines.map(serverLine => serverLine.host))].filter(
+  const hostAliases = [...new Set(ownServerLines.map(serverLine => serverLine.host))].filter(
     hostName => hostName !== address && !isWildcardAddress(hostName) && !isLoopbackHost(hostName),
   )
   const parsedMember = ensembleMemberSchema.safeParse({
     name: assignNodeNames(allServers, []).get(address),
     address,
     ...(host.name !== address && { host: host.name }),
-    jump,
+    jump: jumpHost,
     id: myid,
-    ...(knownAs.length > 0 && { knownAs }),
+    ...(hostAliases.length > 0 && { knownAs: hostAliases }),
     ...(ownServerLines.some(({ isObserver }) => isObserver) && { observer: true }),
     unit: process.unit,
     runAs: process.user,
@@ -263,9 +263,9 @@ function toMember(
     const settingValue = pathSettings[path.join('.')]
     return `its ${path.join('.')} ${settingValue === undefined ? '' : `${JSON.stringify(settingValue)} `}${message}`
   })
-  const hasComment = `${dataDir}${dataLogDir}`.includes('#')
+  const dataDirHasHash = `${dataDir}${dataLogDir}`.includes('#')
   throw initRefusal(
-    `dcosctl can't work with ZooKeeper on ${host.name}: ${problems.join('; ')}.${hasComment ? ` In ${config}, a comment behind a value is part of that value, so the folder really has this name.` : ''}`,
+    `dcosctl can't work with ZooKeeper on ${host.name}: ${problems.join('; ')}.${dataDirHasHash ? ` In ${config}, a comment behind a value is part of that value, so the folder really has this name.` : ''}`,
     ...(parsedMember.error.issues.some(({ path }) => Object.hasOwn(pathSettings, path.join('.')))
       ? [`one member at a time: stop it, rename the folder, and write the new name into ${config}, alone on its line`]
       : []),

@@ -99,8 +99,8 @@ async function loadControlFiles(options: InitFromStoreOptions, clusterFilePath: 
   const store = await openSourceStore(options)
   const cluster = await findClusterName(store, options.name)
   const { manifest, key, clusterFile, hosts, skipped } = await readBackedUpClusterFileAndHosts(store, cluster, options)
-  const knownHosts = `${clusterFilePath}.known_hosts`
-  const text = withNewAccess(clusterFile, hosts === undefined ? undefined : knownHosts, `${manifest.host} ${key}`)
+  const knownHostsPath = `${clusterFilePath}.known_hosts`
+  const text = withNewAccess(clusterFile, hosts === undefined ? undefined : knownHostsPath, `${manifest.host} ${key}`)
   const parseResult = parseClusterFile(text)
   if ('findings' in parseResult) {
     const [firstFinding] = parseResult.findings
@@ -113,14 +113,14 @@ async function loadControlFiles(options: InitFromStoreOptions, clusterFilePath: 
     ? ['Its hooks are left out, since a backup never brings commands for this host. Add them again.']
     : []
   const notes = [...skipped, ...hookNotes, ...(await warnIfOtherMainStore(parseResult.file, store))]
-  return { text, hosts, knownHosts, backup: manifest.backup, file: parseResult.file, notes }
+  return { text, hosts, knownHosts: knownHostsPath, backup: manifest.backup, file: parseResult.file, notes }
 }
 
 async function warnIfOtherMainStore(file: ClusterFile, usedStore: Store): Promise<readonly string[]> {
-  const mainLocation = file.store && (await openStore(file)).where
-  if (mainLocation === undefined || mainLocation === usedStore.where) return []
+  const mainStoreLocation = file.store && (await openStore(file)).where
+  if (mainStoreLocation === undefined || mainStoreLocation === usedStore.where) return []
   return [
-    `The cluster file still names ${mainLocation} as the main store, not ${usedStore.where}. If that is lost, change \`store\` in it.`,
+    `The cluster file still names ${mainStoreLocation} as the main store, not ${usedStore.where}. If that is lost, change \`store\` in it.`,
   ]
 }
 
@@ -137,13 +137,13 @@ async function openSourceStore({ from, endpoint, region = 'us-east-1' }: InitFro
 async function findClusterName(store: Store, named: string | undefined): Promise<string> {
   const clusterNames = new Set<string>()
   for await (const { key } of store.list(named === undefined ? '' : `${named}/`)) {
-    const [cluster = '', backupId = '', objectName] = key.split('/')
-    if (isBackupId(backupId) && objectName === manifestFileName) clusterNames.add(cluster)
+    const [clusterName = '', backupId = '', objectName] = key.split('/')
+    if (isBackupId(backupId) && objectName === manifestFileName) clusterNames.add(clusterName)
   }
-  const [firstName, ...otherNames] = clusterNames
-  if (firstName === undefined)
+  const [firstClusterName, ...otherNames] = clusterNames
+  if (firstClusterName === undefined)
     throw nothingWrittenError('CHECK_FAILED', `There is no backup${named ? ` of ${named}` : ''} in ${store.where}.`)
-  if (otherNames.length === 0) return firstName
+  if (otherNames.length === 0) return firstClusterName
   throw nothingWrittenError(
     'USAGE',
     `${store.where} has backups of ${[...clusterNames].join(', ')}.`,
@@ -155,16 +155,16 @@ async function findClusterName(store: Store, named: string | undefined): Promise
  * Updates the cluster file's text, keeping comments. Adds the lost host's key to `signers`, because this account has a
  * different key.
  */
-function withNewAccess(clusterFileText: string, knownHostsPath: string | undefined, signer: string): string {
-  const document = parseDocument(clusterFileText)
-  if (!isMap(document.contents))
+function withNewAccess(clusterFileText: string, knownHostsPath: string | undefined, newSignerLine: string): string {
+  const yamlDocument = parseDocument(clusterFileText)
+  if (!isMap(yamlDocument.contents))
     throw nothingWrittenError('CHECK_FAILED', 'The cluster file in the backup is not valid.')
-  if (knownHostsPath !== undefined) document.setIn(['ssh', 'knownHosts'], document.createNode([knownHostsPath]))
-  document.delete('hooks')
-  const oldSigners: unknown = document.toJS().signers ?? []
+  if (knownHostsPath !== undefined) yamlDocument.setIn(['ssh', 'knownHosts'], yamlDocument.createNode([knownHostsPath]))
+  yamlDocument.delete('hooks')
+  const oldSigners: unknown = yamlDocument.toJS().signers ?? []
   const signerLines = Array.isArray(oldSigners) ? oldSigners.map(String) : []
-  const { publicKey } = parseSigner(signer)
+  const { publicKey } = parseSigner(newSignerLine)
   if (!signerLines.some(signerLine => parseSigner(signerLine).publicKey.equals(publicKey)))
-    document.setIn(['signers'], document.createNode([...signerLines, signer]))
-  return document.toString({ lineWidth: 0 })
+    yamlDocument.setIn(['signers'], yamlDocument.createNode([...signerLines, newSignerLine]))
+  return yamlDocument.toString({ lineWidth: 0 })
 }

@@ -78,11 +78,11 @@ export async function initClusterFile(
   installFolder: string,
   log: (message: string) => void,
 ): Promise<InitResult> {
-  const path = resolve(flags.config ?? process.env.DCOSCTL_CONFIG ?? 'dcosctl.yaml')
+  const clusterFilePath = resolve(flags.config ?? process.env.DCOSCTL_CONFIG ?? 'dcosctl.yaml')
   try {
-    return await createClusterFile(path, flags, installFolder, log)
+    return await createClusterFile(clusterFilePath, flags, installFolder, log)
   } catch (error) {
-    throw existsSync(path) ? error : adaptSuggestionsToInit(error, flags.master)
+    throw existsSync(clusterFilePath) ? error : adaptSuggestionsToInit(error, flags.master)
   }
 }
 
@@ -116,9 +116,9 @@ async function createClusterFile(
     throw usageError(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
   }
   const { text, json } = clusterSetup
-  const fileParts = clusterSetup.formatFile(name)
-  const schema = resolve(installFolder, 'runbooks/cluster-file.schema.json')
-  const saveClusterFile = () => writeClusterFile(path, fileParts, { schema, backups, zookeeper: security })
+  const clusterFileParts = clusterSetup.formatClusterFile(name)
+  const schemaPath = resolve(installFolder, 'runbooks/cluster-file.schema.json')
+  const saveClusterFile = () => writeClusterFile(path, clusterFileParts, { schemaPath, backups, zookeeper: security })
   if (!backups) {
     await saveClusterFile()
     return { text: [text, nextStepSuggestion, backupSetupSuggestion].join('\n'), json }
@@ -148,39 +148,39 @@ async function discoverOverSsh(
   return 'members' in discovery ? setUpEnsemble(clusterFilePath, discovery) : setUpDcos(clusterFilePath, discovery)
 }
 
-function setUpConnection(path: string, { connect, servers, notes }: ConnectedEnsemble) {
+function setUpConnection(clusterFilePath: string, { connect, servers, notes }: ConnectedEnsemble) {
   const text = [
-    `Created ${path}: ZooKeeper with ${formatCount(servers.length, 'server')}.`,
+    `Created ${clusterFilePath}: ZooKeeper with ${formatCount(servers.length, 'server')}.`,
     ...servers.map(({ address, mode }) => `  ${address}: ${mode}`),
     ...notes,
   ].join('\n')
   const clusterId = randomUUID()
   return {
     text,
-    json: { path, kind: 'zookeeper' as const, clusterId, connect, servers },
-    formatFile: (clusterName?: string) => formatConnectionStringClusterFile(connect, clusterId, clusterName),
+    json: { path: clusterFilePath, kind: 'zookeeper' as const, clusterId, connect, servers },
+    formatClusterFile: (clusterName?: string) => formatConnectionStringClusterFile(connect, clusterId, clusterName),
     serverSettings: { connect },
   }
 }
 
-function setUpEnsemble(path: string, ensemble: DiscoveredEnsemble) {
+function setUpEnsemble(clusterFilePath: string, ensemble: DiscoveredEnsemble) {
   const { members, access } = ensemble
   const clusterId = randomUUID()
   return {
-    text: `Created ${path}: ZooKeeper with ${formatCount(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
-    json: { path, kind: 'zookeeper' as const, clusterId, members },
-    formatFile: (clusterName?: string) => formatEnsembleClusterFile(ensemble, clusterId, clusterName),
+    text: `Created ${clusterFilePath}: ZooKeeper with ${formatCount(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
+    json: { path: clusterFilePath, kind: 'zookeeper' as const, clusterId, members },
+    formatClusterFile: (clusterName?: string) => formatEnsembleClusterFile(ensemble, clusterId, clusterName),
     serverSettings: { members, ssh: toClusterFileSshSection(access) },
   }
 }
 
-function setUpDcos(path: string, cluster: DiscoveredCluster) {
+function setUpDcos(clusterFilePath: string, cluster: DiscoveredCluster) {
   const { masters, agents, clusterId } = cluster
   const masterNamesText = masters.map(master => master.name).join(', ')
   return {
-    text: `Created ${path}: ${formatCount(masters.length, 'master')} (${masterNamesText}), ${formatCount(agents.length, 'agent')}.`,
-    json: { path, clusterId, masters, agents },
-    formatFile: (clusterName?: string) => formatDcosClusterFile(cluster, clusterName),
+    text: `Created ${clusterFilePath}: ${formatCount(masters.length, 'master')} (${masterNamesText}), ${formatCount(agents.length, 'agent')}.`,
+    json: { path: clusterFilePath, clusterId, masters, agents },
+    formatClusterFile: (clusterName?: string) => formatDcosClusterFile(cluster, clusterName),
     serverSettings: undefined,
   }
 }
@@ -196,13 +196,13 @@ const missingSourceError = () =>
 
 /** Returns the options for `--from`. Without `--signer`, the backups must be signed with this account's key. */
 async function parseRecoveryFlags(flags: InitFlags): Promise<InitFromStoreOptions | undefined> {
-  const { from, signer, endpoint, region, name, store: newStore, 'age-identity': identity } = flags
+  const { from, signer, endpoint, region, name, store: storeFlag, 'age-identity': ageIdentityPath } = flags
   if (from === undefined) {
-    const bucketFlag = newStore === undefined ? (endpoint ?? region) : undefined
-    if ((signer ?? bucketFlag ?? identity) !== undefined) throw missingSourceError()
+    const strayBucketFlag = storeFlag === undefined ? (endpoint ?? region) : undefined
+    if ((signer ?? strayBucketFlag ?? ageIdentityPath) !== undefined) throw missingSourceError()
     return undefined
   }
-  const sourceOptions = { from, endpoint, region, identity, name }
+  const sourceOptions = { from, endpoint, region, identity: ageIdentityPath, name }
   if (signer !== undefined) return { ...sourceOptions, signer }
   const signingKey = await openAccountSigningKeys({ signers: [] }, process.env).ownKey()
   if (signingKey.kind === 'usable') return { ...sourceOptions, signer: sshKeyFingerprint(signingKey.key.publicKey) }
@@ -270,10 +270,10 @@ function needsClusterFile(suggestion: Suggestion): boolean {
  * Fits the suggestions of an error to `init`, which shares its code with commands that have a cluster file.
  * @param masterHost the host of `--master`, which is worth a look if no other suggestion is left
  */
-function adaptSuggestionsToInit(cause: unknown, masterHost: string | undefined): unknown {
-  const error = toUserFacingError(cause)
+function adaptSuggestionsToInit(originalError: unknown, masterHost: string | undefined): unknown {
+  const error = toUserFacingError(originalError)
   const { code, what, state, next } = describeFailure(error)
-  if (!next.some(needsClusterFile)) return cause
+  if (!next.some(needsClusterFile)) return originalError
   const usable = next.filter(suggestion => !needsClusterFile(suggestion))
   const fallback =
     masterHost === undefined

@@ -23,25 +23,25 @@ export class DiscoverySshHostPool implements HostPool {
   access: DiscoveredSshSettings
   /** The node that discovery starts from. Its name is the host that the operator typed. */
   firstNode: NodeSshAddress
-  readonly #newKnownHosts: string
+  readonly #newKnownHostsPath: string
   readonly #log: (message: string) => void
-  readonly #byName = new Map<string, HostPool>()
+  readonly #poolByNodeName = new Map<string, HostPool>()
   readonly #pools: HostPool[] = []
-  #knowsWayToOthers = false
+  #hasProbedOtherNodes = false
 
   /**
    * Creates the pool without logging in yet.
    * @param newKnownHosts the known_hosts file that confirmed keys are saved to
    */
-  constructor(firstHost: string, access: DiscoveredSshSettings, newKnownHosts: string, log: (message: string) => void) {
-    this.access = access
+  constructor(firstHost: string, ssh: DiscoveredSshSettings, hostsPath: string, log: (message: string) => void) {
+    this.access = ssh
     this.firstNode = { name: firstHost, host: firstHost, address: firstHost }
-    this.#newKnownHosts = newKnownHosts
+    this.#newKnownHostsPath = hostsPath
     this.#log = log
   }
 
   host(nodeName: string): Promise<Host> {
-    const pool = this.#byName.get(nodeName)
+    const pool = this.#poolByNodeName.get(nodeName)
     if (!pool) throw new Error(`nobody has logged in to ${nodeName}`)
     return pool.host(nodeName)
   }
@@ -64,16 +64,16 @@ export class DiscoverySshHostPool implements HostPool {
   async reachOthers(addresses: readonly string[]): Promise<Failures> {
     const nodes = addresses.map(address => ({ name: address, host: address, address }))
     const [firstAddress] = addresses
-    if (firstAddress === undefined || this.#knowsWayToOthers) return this.#login(nodes)
-    this.#knowsWayToOthers = true
+    if (firstAddress === undefined || this.#hasProbedOtherNodes) return this.#login(nodes)
+    this.#hasProbedOtherNodes = true
     await this.#borrowSettings(firstAddress)
-    const directFailures = await this.#login(nodes)
+    const directLoginFailures = await this.#login(nodes)
     const needsJumpHost =
       this.firstNode.host !== this.firstNode.address &&
       this.access.jump === undefined &&
       // A node that is known by IPv6 may well answer directly at its IPv4 address.
-      addresses.every(address => directFailures.get(address) instanceof NodeUnreachableError && !isIPv6(address))
-    return (needsJumpHost && (await this.#throughFirst(nodes))) || directFailures
+      addresses.every(address => directLoginFailures.get(address) instanceof NodeUnreachableError && !isIPv6(address))
+    return (needsJumpHost && (await this.#throughFirst(nodes))) || directLoginFailures
   }
 
   get #settings(): SshSettings {
@@ -90,9 +90,9 @@ export class DiscoverySshHostPool implements HostPool {
     const { user, identities, jump } = this.access
     this.access = {
       ...this.access,
-      user: user ?? (alias.hasUser && !other.hasUser ? alias.user : undefined),
+      user: user ?? (alias.hasExplicitUser && !other.hasExplicitUser ? alias.user : undefined),
       identities: [...identities, ...(alias.identityFiles ?? []).filter(file => !other.identityFiles?.includes(file))],
-      jump: jump ?? ((!other.proxyJump && !other.proxyCommand && alias.proxyJump?.hosts.join(',')) || undefined),
+      jump: jump ?? ((!other.proxyJump && !other.proxyCommand && alias.proxyJump?.jumpHosts.join(',')) || undefined),
     }
   }
 
@@ -102,16 +102,16 @@ export class DiscoverySshHostPool implements HostPool {
    */
   async #throughFirst(nodes: readonly NodeSshAddress[]): Promise<Failures | undefined> {
     const { host } = this.firstNode
-    const jump = this.access.user === undefined ? host : `${this.access.user}@${host}`
+    const jumpHosts = this.access.user === undefined ? host : `${this.access.user}@${host}`
     this.#log(`The other nodes don't answer directly. Trying through ${host} …`)
-    const failures = await this.#login(nodes.map(node => ({ ...node, jump })))
-    if (failures.size === nodes.length) return undefined
-    this.access = { ...this.access, jump }
-    this.firstNode = { ...this.firstNode, jump: 'none' }
+    const loginFailures = await this.#login(nodes.map(node => ({ ...node, jumpHosts })))
+    if (loginFailures.size === nodes.length) return undefined
+    this.access = { ...this.access, jump: jumpHosts }
+    this.firstNode = { ...this.firstNode, jumpHosts: 'none' }
     this.#log(
       `That works. While ${host} is down, dcosctl reaches no node.\nIf you have a bastion, put it under ssh.jump in the cluster file.`,
     )
-    return failures
+    return loginFailures
   }
 
   /**
@@ -129,7 +129,7 @@ export class DiscoverySshHostPool implements HostPool {
     this.#pools.push(pool)
     const errorByNode = new Map<string, unknown>()
     await mapParallel(nodes, maxParallelNodes, async ({ name }) => {
-      this.#byName.set(name, pool)
+      this.#poolByNodeName.set(name, pool)
       await pool.host(name).catch((error: unknown) => errorByNode.set(name, error))
     })
     const offeredKeys = [...errorByNode.values()].flatMap(error =>
@@ -138,8 +138,8 @@ export class DiscoverySshHostPool implements HostPool {
     if (offeredKeys.length === 0) return errorByNode
     const byLine = new Map(offeredKeys.map(offer => [formatKnownHostsLine(offer.host, offer.port, offer.key), offer]))
     await confirmHostKeys([...byLine.values()], this.#log)
-    await appendFile(this.#newKnownHosts, [...byLine.keys()].join(''), { mode: 0o600 })
-    this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHosts])] }
+    await appendFile(this.#newKnownHostsPath, [...byLine.keys()].join(''), { mode: 0o600 })
+    this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHostsPath])] }
     const again = await this.#login(nodes.filter(({ name }) => errorByNode.get(name) instanceof HostKeyUnknownError))
     return new Map([...[...errorByNode].filter(([, error]) => !(error instanceof HostKeyUnknownError)), ...again])
   }
@@ -153,27 +153,27 @@ export function throwFirstLoginFailure(failures: Failures): void {
  * Asks whether to trust new host keys, as ssh does. Typing a fingerprint confirms that key; `yes` confirms all.
  * @throws DcosctlError REFUSED
  */
-async function confirmHostKeys(keys: readonly OfferedHostKey[], log: (message: string) => void): Promise<void> {
-  const state = 'No cluster file was written.'
+async function confirmHostKeys(offeredKeys: readonly OfferedHostKey[], log: (message: string) => void): Promise<void> {
+  const nothingWrittenNote = 'No cluster file was written.'
   log('These hosts are not in your known_hosts files yet:')
-  for (const { host, port, key } of keys.toSorted((a, b) => compareNamesNaturally(a.host, b.host)))
+  for (const { host, port, key } of offeredKeys.toSorted((a, b) => compareNamesNaturally(a.host, b.host)))
     log(`  ${formatKnownHostsName(host, port)}  ${getSshKeyType(key.toString('base64'))}  ${sshKeyFingerprint(key)}`)
   if (!process.stdin.isTTY) {
     throw new DcosctlError('REFUSED', {
       what: 'New host keys need your confirmation, and there is no terminal to ask on.',
-      state,
+      state: nothingWrittenNote,
       next: ['run the command on a terminal', suggest`or pass a file that contains them:  --known-hosts FILE`],
     })
   }
-  const unconfirmed = new Set(keys.map(({ key }) => sshKeyFingerprint(key)))
+  const openFingerprints = new Set(offeredKeys.map(({ key }) => sshKeyFingerprint(key)))
   let question = 'Do you trust these keys (yes/no/[fingerprint])? '
-  while (unconfirmed.size > 0) {
+  while (openFingerprints.size > 0) {
     const answer = await promptUser(question)
     if (answer?.toLowerCase() === 'yes') return
     if (!answer || answer.toLowerCase() === 'no')
-      throw new DcosctlError('REFUSED', { what: 'You did not confirm the host keys.', state })
+      throw new DcosctlError('REFUSED', { what: 'You did not confirm the host keys.', state: nothingWrittenNote })
     question = "Please type 'yes', 'no' or the fingerprint: "
-    if (unconfirmed.delete(answer)) question = `That one matches, ${unconfirmed.size} to go. ${question}`
+    if (openFingerprints.delete(answer)) question = `That one matches, ${openFingerprints.size} to go. ${question}`
     else if (answer.startsWith('SHA256:')) log('None of the unconfirmed keys has that fingerprint.')
   }
 }

@@ -30,14 +30,14 @@ const storeExamples = [suggest`a folder:  --store /srv/backups`, suggest`or a bu
  * Parses `--store`. Errors never quote the URL, because it may contain a password.
  * @throws DcosctlError USAGE
  */
-export function parseStoreFlag(text: string, flags: BucketFlags): StoreSetting {
-  if (text.startsWith('s3://')) return { s3: parseBucket(text.slice('s3://'.length), flags) }
-  if (text.trim() === '' || /^[^/]*:/.test(text))
+export function parseStoreFlag(storeFlag: string, flags: BucketFlags): StoreSetting {
+  if (storeFlag.startsWith('s3://')) return { s3: parseBucket(storeFlag.slice('s3://'.length), flags) }
+  if (storeFlag.trim() === '' || /^[^/]*:/.test(storeFlag))
     throw usageError('--store is neither a folder of this host nor an s3:// URL.', ...storeExamples)
   if ((flags.endpoint ?? flags.region) !== undefined)
     throw usageError('--endpoint and --region are for a bucket, and --store names a folder.', ...storeExamples)
-  assertNoLeadingTilde('--store', text)
-  return { directory: resolve(text) }
+  assertNoLeadingTilde('--store', storeFlag)
+  return { directory: resolve(storeFlag) }
 }
 
 function parseBucket(bucketAndPrefix: string, { endpoint, region }: BucketFlags): Bucket {
@@ -88,7 +88,7 @@ async function checkBucket(bucketSettings: Bucket): Promise<void> {
     const suggestion = 'check that the bucket exists, and correct --store, --region or --endpoint'
     // Pass on the store's suggested fix only for these two errors. The other fixes refer to the cluster file, which
     // doesn't exist yet.
-    const isRemedyUsable = error.trouble === 'denied' || error.trouble === 'unreachable'
-    throw refusedError(`${errorMessage(error)}.`, ...(isRemedyUsable && error.remedy ? [error.remedy] : []), suggestion)
+    const isFixUsable = error.kind === 'denied' || error.kind === 'unreachable'
+    throw refusedError(`${errorMessage(error)}.`, ...(isFixUsable && error.remedy ? [error.remedy] : []), suggestion)
   }
 }

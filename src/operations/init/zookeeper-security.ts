@@ -33,8 +33,8 @@ const flagsForKeys: readonly (readonly [RegExp, string])[] = [
 ]
 
 /** Rewrites the advice of a refusal, which names keys of a cluster file that `init` has not written yet. */
-export function adviseFlagsInPlaceOfKeys(cause: unknown): Error {
-  const error = toUserFacingError(cause)
+export function adviseFlagsInPlaceOfKeys(originalError: unknown): Error {
+  const error = toUserFacingError(originalError)
   if (!(error instanceof DcosctlError) || error.code !== 'REFUSED') return error
   const rename = (line: string): string => flagsForKeys.reduce((text, [key, flag]) => text.replaceAll(key, flag), line)
   return error.withSuggestions(error.next.map(toStoredSuggestion).map(rename).map(parseStoredSuggestion))
@@ -75,8 +75,8 @@ export async function parseZookeeperSecurityFlags(
   })
   if (!schemaResult.success)
     throw usageError(schemaResult.error.issues.map(issue => `zookeeper.${issue.path.join('.')} ${issue.message}.`))
-  const { sessionTimeout: _, ...settings } = schemaResult.data
-  for (const [key, source] of listZookeeperSecretSources(settings)) await readSecret(key, source, process.env)
-  if (settings.tls) await loadZookeeperTlsContext(settings.tls, process.env)
-  return settings.auth || settings.tls || settings.sasl ? settings : undefined
+  const { sessionTimeout: _, ...securitySettings } = schemaResult.data
+  for (const [key, source] of listZookeeperSecretSources(securitySettings)) await readSecret(key, source, process.env)
+  if (securitySettings.tls) await loadZookeeperTlsContext(securitySettings.tls, process.env)
+  return securitySettings.auth || securitySettings.tls || securitySettings.sasl ? securitySettings : undefined
 }

@@ -21,7 +21,7 @@ export const survivesRebootCheck: GateCheck<'survives-reboot'> = (check, ctx, _s
   const nodes = check.nodes.filter(node => !run?.dropped.has(node))
   return checkEveryNode(
     nodes,
-    { ...survivesRebootTexts, well: formatNOfNNodes(nodes, 'node'), remedy: () => survivesRebootTexts.remedy },
+    { ...survivesRebootTexts, passText: formatNOfNNodes(nodes, 'node'), remedy: () => survivesRebootTexts.remedy },
     async node => {
       const { problem } = await fetchBootFacts(ctx, node)
       return problem && `would not be back, since ${problem}`
@@ -33,11 +33,11 @@ export const dockerSupportedCheck: GateCheck<'docker-supported'> = async (check,
   const { Docker: dockerVersion } = (await fetchBootFacts(ctx, check.node)).versions
   const wanted = 'the same Docker, or a supported one'
   const saw = `Docker ${dockerVersion ?? 'is not installed'}`
-  const isAccepted = run?.listOverridden?.().some(({ affected }) => affected?.includes(saw))
+  const isAccepted = run?.listOverridden?.().some(({ affectedIds }) => affectedIds?.includes(saw))
   const problem = dockerVersion === undefined ? 'Docker is gone' : findUnsupportedDocker(dockerVersion, check.version)
   if (dockerVersion === check.before.Docker || isAccepted || problem === undefined) return { well: true, saw, wanted }
-  const remedy = suggest`install the old Docker again and pin it on all nodes; or accept this one for all:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: problem, wanted, remedy, affected: [saw] }
+  const suggestion = suggest`install the old Docker again and pin it on all nodes; or accept this one for all:  ${gateOverrideCommandTemplate}`
+  return { well: false, saw: problem, wanted, remedy: suggestion, affected: [saw] }
 }
 
 export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before }, ctx) => {
@@ -47,7 +47,7 @@ export const hostChangesCheck: GateCheck<'host-changes'> = async ({ node, before
 }
 
 export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx, signal) => {
-  const wanted = 'every app keeps its capacity'
+  const expectedText = 'every app keeps its capacity'
   const [workloads, { agents }] = await Promise.all([fetchWorkloads(ctx), fetchAgents(ctx)])
   const reregisteredAgent = agents.find(
     agent => agent.standing === 'active' && agent.id !== check.id && getAgentName(ctx, agent) === check.node,
@@ -56,7 +56,7 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
     return {
       well: false,
       saw: `${check.node} has the new id ${reregisteredAgent.id}, whose tasks the plan does not know`,
-      wanted,
+      wanted: expectedText,
     }
   const obstacles = listObstacles(workloads, check.id, [], check)
   if (obstacles.length > 0)
@@ -66,16 +66,16 @@ export const canLoseTasksCheck: GateCheck<'can-lose-tasks'> = async (check, ctx,
         obstacles.map(({ description }) => description),
         '; ',
       ),
-      wanted,
+      wanted: expectedText,
       affected: obstacles.map(({ name }) => name),
       remedy: 'let jobs finish, and give apps healthy instances on other agents',
     }
-  for (const { scheduler: app, countByAgentId } of workloads) {
-    if (app === undefined || !countByAgentId.has(check.id)) continue
-    const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app }, ctx, signal)
-    if (!verdict.well) return { ...verdict, saw: `in ${app}, ${verdict.saw}`, affected: [app] }
+  for (const { schedulerAppId, countByAgentId } of workloads) {
+    if (schedulerAppId === undefined || !countByAgentId.has(check.id)) continue
+    const verdict = await sdkPlansCompleteCheck({ ask: 'plans-complete', app: schedulerAppId }, ctx, signal)
+    if (!verdict.well) return { ...verdict, saw: `in ${schedulerAppId}, ${verdict.saw}`, affected: [schedulerAppId] }
   }
-  return { well: true, saw: wanted, wanted }
+  return { well: true, saw: expectedText, wanted: expectedText }
 }
 
 type DcosLane = Lane<Action, Check>
@@ -101,15 +101,15 @@ export async function createConflictFinder(
   const laneByNode = new Map(lanes.map(lane => [lane.node, lane]))
   return node => {
     const lane = laneByNode.get(node)
-    const taskCheck = lane && findTaskCheck(lane)
-    const otherLanes = busyLanes.filter(busyLane => busyLane !== lane)
-    if (!taskCheck || otherLanes.length === 0) return undefined
-    const busyAgentIds = otherLanes.flatMap(otherLane => findTaskCheck(otherLane)?.id ?? [])
+    const canLoseTasksCheck = lane && findTaskCheck(lane)
+    const otherBusyLanes = busyLanes.filter(busyLane => busyLane !== lane)
+    if (!canLoseTasksCheck || otherBusyLanes.length === 0) return undefined
+    const busyAgentIds = otherBusyLanes.flatMap(otherLane => findTaskCheck(otherLane)?.id ?? [])
     // Mesos no longer lists the tasks of a drained agent, and their scheduler may not have noticed yet.
-    const busyServices = new Set(otherLanes.flatMap(listServices))
+    const busyServices = new Set(otherBusyLanes.flatMap(listServices))
     const sharedService = listServices(lane).find(serviceId => busyServices.has(serviceId))
     return sharedService
       ? `${sharedService} has to recover first`
-      : listObstacles(workloads, taskCheck.id, busyAgentIds, taskCheck)[0]?.description
+      : listObstacles(workloads, canLoseTasksCheck.id, busyAgentIds, canLoseTasksCheck)[0]?.description
   }
 }

@@ -27,7 +27,7 @@ const appsSchema = z.object({
 
 /** The tasks of a pod's instance count as one. */
 const countInstances = (tasks: readonly MesosTask[]): number =>
-  new Set(tasks.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
+  new Set(tasks.map(({ id }) => parseMarathonTaskId(id)?.instanceId ?? id)).size
 
 export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Workload[]> {
   const { marathon, info } = await findMarathonLeader(ctx)
@@ -40,7 +40,7 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
   ])
   // For minutes, Mesos and Marathon still count the tasks of an agent that has disconnected.
   const inactiveAgentIds = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? id : [])))
-  const podDefinitions = new Map((pods.length > 0 ? await fetchLiveApps(ctx) : []).map(pod => [pod.id, pod.definition]))
+  const definitionById = new Map((pods.length > 0 ? await fetchLiveApps(ctx) : []).map(pod => [pod.id, pod.definition]))
   const statuses = new Map<
     string,
     { readonly instances: number; readonly healthy: number; readonly definition: unknown }
@@ -56,15 +56,15 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
     if (labels.DCOS_COMMONS_API_VERSION === 'v1')
       schedulerByFramework.set(labels.DCOS_PACKAGE_FRAMEWORK_NAME ?? labels.DCOS_SERVICE_NAME, id)
   }
-  for (const { id, instances, runningCount, unhealthy } of pods)
-    statuses.set(id, { instances, healthy: runningCount - unhealthy, definition: podDefinitions.get(id) })
+  for (const { id, desiredCount, runningCount, unhealthy } of pods)
+    statuses.set(id, { instances: desiredCount, healthy: runningCount - unhealthy, definition: definitionById.get(id) })
 
   return [...groupRunningTasks(tasks, info.frameworkId)].map(([name, group]): Workload => {
     const appStatus = group.every(({ framework }) => framework.id === info.frameworkId) ? statuses.get(name) : undefined
     const { isBound, atLeast } = readAvailabilityRules(appStatus?.definition)
     const runningCount = countInstances(group)
     // Those may well run, so the app never counts as one that has nothing to lose.
-    const presentCount = Math.max(1, countInstances(group.filter(({ agent }) => !inactiveAgentIds.has(agent))))
+    const reachableCount = Math.max(1, countInstances(group.filter(({ agent }) => !inactiveAgentIds.has(agent))))
     return {
       name,
       isApp: appStatus !== undefined,
@@ -72,10 +72,10 @@ export async function fetchWorkloads(ctx: ClusterContext): Promise<readonly Work
         [...Map.groupBy(group, ({ agent }) => agent)].map(([agentId, tasks]) => [agentId, countInstances(tasks)]),
       ),
       wantedCount: appStatus?.instances ?? runningCount,
-      healthyCount: Math.min(appStatus?.healthy ?? runningCount, presentCount),
-      minimumCount: atLeast,
+      healthyCount: Math.min(appStatus?.healthy ?? runningCount, reachableCount),
+      minHealthyCount: atLeast,
       hasLocalVolume: isBound,
-      scheduler: appStatus ? undefined : schedulerByFramework.get(name),
+      schedulerAppId: appStatus ? undefined : schedulerByFramework.get(name),
     }
   })
 }

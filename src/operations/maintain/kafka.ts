@@ -18,17 +18,17 @@ const leadsToBroker = /^(\/[^/]*){0,2}(\/brokers(\/ids(\/\d+)?)?)?$/
 
 /** Returns the chroots in which brokers are registered. */
 export async function findKafkaRoots(ctx: ClusterContext): Promise<readonly string[]> {
-  const roots = new Set<string>()
+  const kafkaChroots = new Set<string>()
   await withBatchClient(ctx, client =>
     walkZnodes(client, [pathToByteString('/')], {
       isWanted: path => leadsToBroker.test(path),
       onZnode({ path }) {
-        const root = /^(.*)\/brokers\/ids\/\d+$/.exec(znodeKeyToPath(path))?.[1]
-        if (root !== undefined) roots.add(root || '/')
+        const chroot = /^(.*)\/brokers\/ids\/\d+$/.exec(znodeKeyToPath(path))?.[1]
+        if (chroot !== undefined) kafkaChroots.add(chroot || '/')
       },
     }),
   )
-  return [...roots].toSorted()
+  return [...kafkaChroots].toSorted()
 }
 
 /** The last replica of a partition stays in its ISR while its broker is down, so the broker must be registered too. */
@@ -37,24 +37,24 @@ export function listLaggingPartitions(znodes: ApplicationZnodes): readonly strin
     const topicName = getZnodeName(topicPath)
     const topic = readKafkaTopic(znodes, topicName)
     if (!topic) return `${topicName} (unreadable)`
-    return Object.entries(topic.partitions).flatMap(([partition, replicas]) => {
+    return Object.entries(topic.partitions).flatMap(([partition, replicaBrokerIds]) => {
       const state = readPartitionState(znodes.get(`${topicPath}/partitions/${partition}/state`))
-      const laggingBrokers = replicas.filter(id => !state?.isr.includes(id) || !znodes.has(`brokers/ids/${id}`))
+      const laggingBrokers = replicaBrokerIds.filter(id => !state?.isr.includes(id) || !znodes.has(`brokers/ids/${id}`))
       return laggingBrokers.length > 0 ? `${topicName}-${partition} (broker ${laggingBrokers.join(', ')})` : []
     })
   })
 }
 
 export const kafkaInSyncCheck: GateCheck<'kafka-in-sync'> = async ({ roots }, ctx, signal) => {
-  const wanted = 'every replica in sync'
-  const collector = new ApplicationZnodeCollector([kafkaApplication])
+  const expectedText = 'every replica in sync'
+  const znodeCollector = new ApplicationZnodeCollector([kafkaApplication])
   const znodePatterns = ['brokers/ids/*', 'brokers/topics/*/partitions/*/state']
-  await withBatchClient(ctx, client => readZnodesByPatterns(client, roots, znodePatterns, collector), { signal })
-  const kafkaTrees = roots.map(root => collector.get(kafkaApplication, root))
+  await withBatchClient(ctx, client => readZnodesByPatterns(client, roots, znodePatterns, znodeCollector), { signal })
+  const kafkaTrees = roots.map(chroot => znodeCollector.get(kafkaApplication, chroot))
   if (kafkaTrees.some(znodes => znodes.get('brokers/topics')?.text === undefined))
-    return { well: false, unknown: true, saw: "Kafka's topics can't be read", wanted }
+    return { well: false, unknown: true, saw: "Kafka's topics can't be read", wanted: expectedText }
   const laggingPartitions = kafkaTrees.flatMap(listLaggingPartitions)
-  if (laggingPartitions.length === 0) return { well: true, saw: wanted, wanted }
+  if (laggingPartitions.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
   const saw = `${formatCount(laggingPartitions.length, 'partition')} not in sync: ${formatShortList(laggingPartitions, ', ', 3)}`
-  return { well: false, saw, wanted, remedy: 'see that these brokers run, and let them catch up' }
+  return { well: false, saw, wanted: expectedText, remedy: 'see that these brokers run, and let them catch up' }
 }

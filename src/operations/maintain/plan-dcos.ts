@@ -35,9 +35,9 @@ export async function planDcosMaintenance(
 ): Promise<DcosPlan> {
   const { file } = ctx
   const { work, factsByNode, skippedAgents } = await checkMaintenanceRequest(ctx, flags)
-  const allMasters = listMasterNames(ctx)
-  const chosenMasters = allMasters.filter(masterName => factsByNode.has(masterName))
-  const [ledServicesByNode, listedAgents, marathon, workloads, mesosVersion, { tasks }] = await Promise.all([
+  const allMasterNames = listMasterNames(ctx)
+  const chosenMasters = allMasterNames.filter(masterName => factsByNode.has(masterName))
+  const [ledServicesByNode, allAgents, marathonFacts, workloads, mesosVersion, { tasks }] = await Promise.all([
     findLeadersByMaster(ctx),
     discoverAgents(ctx),
     discoverMarathon(ctx),
@@ -45,31 +45,31 @@ export async function planDcosMaintenance(
     getMesosLeaderClient(ctx).then(fetchMesosVersion),
     planTaskLoss(ctx, { stopped: [], reinstalls: false }, flags, operatorName),
   ])
-  const chosenAgents = listedAgents.filter(({ name }) => factsByNode.has(name))
+  const chosenAgents = allAgents.filter(({ name }) => factsByNode.has(name))
   assertAllRegistered(new Set(factsByNode.keys()), [...chosenMasters, ...chosenAgents.map(({ name }) => name)])
   const canDrain = ![mesosVersion, ...chosenAgents.map(({ version }) => version)].some(version =>
     isOlderMesosVersion(version ?? minDrainMesosVersion, minDrainMesosVersion),
   )
-  const tasksFate = canDrain && !flags.keepsTasks ? 'drained' : work.reboot === 'never' ? 'kept' : 'ended'
+  const taskHandling = canDrain && !flags.keepsTasks ? 'drained' : work.reboot === 'never' ? 'kept' : 'ended'
   const agents = (await withVersions(ctx, chosenAgents)).map((agent): AgentToMaintain => {
     const agentWorkloads = workloads.filter(({ countByAgentId }) => countByAgentId.has(agent.id))
     return {
       ...agent,
       workloads: agentWorkloads.map(({ name }) => name),
-      services: agentWorkloads.flatMap(({ scheduler }) => scheduler ?? []),
+      sdkSchedulerIds: agentWorkloads.flatMap(({ schedulerAppId }) => schedulerAppId ?? []),
     }
   })
 
-  const outages = tasksFate === 'kept' ? [] : listOutages(workloads, agents)
+  const outages = taskHandling === 'kept' ? [] : listOutages(workloads, agents)
   const accept = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
-  const risks = [...Map.groupBy(outages, ({ risk }) => risk)].map(([name, riskOutages]) => ({
-    name,
+  const risks = [...Map.groupBy(outages, ({ risk }) => risk)].map(([riskName, riskOutages]) => ({
+    name: riskName,
     description: `${formatShortList(
       riskOutages.map(({ description }) => description),
       '. ',
     )}.`,
   }))
-  if (chosenMasters.length > 0 && allMasters.length === 1)
+  if (chosenMasters.length > 0 && allMasterNames.length === 1)
     risks.push({
       name: 'single-master-outage',
       description: 'There is only one master: meanwhile, the cluster has none.',
@@ -79,19 +79,19 @@ export async function planDcosMaintenance(
 
   const plan = buildDcosMaintenancePlan(work, {
     cluster: file.cluster,
-    allMasters,
+    allMasters: allMasterNames,
     masters: await withVersions(
       ctx,
       chosenMasters.map(name => ({ name, leads: ledServicesByNode.get(name) ?? [] })),
     ),
     agents,
-    otherAgents: listedAgents.filter(({ name }) => !factsByNode.has(name)),
-    marathon,
+    otherAgents: allAgents.filter(({ name }) => !factsByNode.has(name)),
+    marathon: marathonFacts,
     tasks,
-    tasksFate,
-    tolerance: {
+    tasksFate: taskHandling,
+    taskLossTolerance: {
       accepted: outages.map(({ name }) => name),
-      mustServe: outages.flatMap(({ name, stillServes }) => (stillServes ? name : [])),
+      mustServe: outages.flatMap(({ name, keepsServing }) => (keepsServing ? name : [])),
       baseline: workloads
         .map(workload => ({ id: workload.name, tasks: countMissing(workload) }))
         .filter(({ tasks }) => tasks > 0),
@@ -102,7 +102,7 @@ export async function planDcosMaintenance(
     ],
     accepted: risks.filter(risk => !openRisks.includes(risk)).map(({ name, description }) => accept(name, description)),
     backup: chosenMasters.length > 0 ? await planBackup(ctx) : [],
-    limits: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
+    agentLimits: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
     timeouts: getGateTimeouts(file),
   })
   const annotatedPlan = flags.agents ? await addSkippedAgentsNote(ctx, plan, skippedAgents) : plan
@@ -117,12 +117,12 @@ function listOutages(workloads: readonly Workload[], agents: readonly AgentToMai
       .filter(([agentId]) => agentNameById.has(agentId))
       .toSorted(([, a], [, b]) => b - a)
     const outageText = busiestAgentId && describeOutage(workload, [busiestAgentId])
-    const risk: string = workload.isApp ? appOutageRisk : taskLossRisk
+    const riskName: string = workload.isApp ? appOutageRisk : taskLossRisk
     return outageText
       ? {
           name: workload.name,
-          risk,
-          stillServes: keepsServing(workload, busiestAgentId),
+          risk: riskName,
+          keepsServing: keepsServing(workload, busiestAgentId),
           description: `With ${agentNameById.get(busiestAgentId)}, ${outageText}`,
         }
       : []

@@ -27,21 +27,21 @@ export async function planMemberMaintenance(
   if (flags.keepsTasks) assertClusterHasFeature(ctx.file, 'mesos', '--keep-tasks')
   const { work, factsByNode } = await checkMaintenanceRequest(ctx, flags)
   const sortedMembers = await sortMembersByRole(ctx, [...factsByNode.keys()])
-  const members = sortedMembers.map(({ node }) => node)
+  const memberNames = sortedMembers.map(({ node }) => node)
   const requireAccepted = createRiskAcceptanceChecker({ accept: flags.accept, reason: work.reason }, operatorName)
-  const withBroker = members.filter(node => factsByNode.get(node)?.hasKafkaBroker)
-  const hasWork = members.length > 0
+  const brokerHosts = memberNames.filter(node => factsByNode.get(node)?.hasKafkaBroker)
+  const hasMembers = memberNames.length > 0
   const plan = buildMemberMaintenancePlan(work, {
-    ...(await getRolloutOptions(ctx, members, requireAccepted)),
-    members,
+    ...(await getRolloutOptions(ctx, memberNames, requireAccepted)),
+    members: memberNames,
     allMembers: listMasterNames(ctx),
-    withBroker,
-    kafkaRoots: withBroker.length > 0 ? await findKafkaRoots(ctx) : [],
-    backup: hasWork ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
+    brokerHosts,
+    kafkaRoots: brokerHosts.length > 0 ? await findKafkaRoots(ctx) : [],
+    backup: hasMembers ? [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))] : [],
     notes: [
-      ...(hasWork ? [describeRoles(sortedMembers)] : []),
-      ...(await describeLeftOutTrials(ctx, members)),
-      ...(work.command ? await describeInstallCommand(ctx, members) : []),
+      ...(hasMembers ? [describeRoles(sortedMembers)] : []),
+      ...(await describeLeftOutTrials(ctx, memberNames)),
+      ...(work.command ? await describeInstallCommand(ctx, memberNames) : []),
     ],
   })
   return addTimeEstimates(await addSigningKeyNoteToPlan(ctx, plan))

@@ -60,28 +60,28 @@ export async function checkMaintenanceRequest(ctx: ClusterContext, flags: Mainta
       throw error
     }
   })
-  const chosenHosts = factsPerNode.filter(nodeFacts => nodeFacts !== undefined)
+  const reachedHosts = factsPerNode.filter(nodeFacts => nodeFacts !== undefined)
   // Without a command, nothing changes the answer, so the others are not even drained.
-  const hosts = chosenHosts.filter(({ needsReboot }) => command || reboot !== 'if-needed' || needsReboot !== false)
-  if (reboot !== 'never') await refuseUnsafeReboots(hosts, reboot)
+  const dueHosts = reachedHosts.filter(({ needsReboot }) => command || reboot !== 'if-needed' || needsReboot !== false)
+  if (reboot !== 'never') await refuseUnsafeReboots(dueHosts, reboot)
   return {
-    factsByNode: new Map(hosts.map(hostFacts => [hostFacts.node, hostFacts])),
+    factsByNode: new Map(dueHosts.map(hostFacts => [hostFacts.node, hostFacts])),
     skippedAgents: chosenNodes.filter((_, index) => factsPerNode[index] === undefined),
     work: {
       command,
       reboot,
-      bootSeconds: Math.max(1, Math.ceil(durationToSeconds(ctx.file.patience.reboot))),
+      bootTimeoutSeconds: Math.max(1, Math.ceil(durationToSeconds(ctx.file.patience.reboot))),
       reason: reason || 'not given yet',
-      jumpHosts: hosts.map(({ node }) => node).filter(node => isJumpHost(ctx, node)),
-      versionsByNode: new Map(hosts.map(({ node, versions }) => [node, versions])),
+      jumpHosts: dueHosts.map(({ node }) => node).filter(node => isJumpHost(ctx, node)),
+      versionsByNode: new Map(dueHosts.map(({ node, versions }) => [node, versions])),
     },
   }
 }
 
-function isJumpHost({ file, nodes }: ClusterContext, name: NodeName): boolean {
-  const { address, host } = getSshTarget(file, { name, address: nodes.get(name)?.address ?? name })
+function isJumpHost({ file, nodes }: ClusterContext, nodeName: NodeName): boolean {
+  const { address, host } = getSshTarget(file, { name: nodeName, address: nodes.get(nodeName)?.address ?? nodeName })
   const jumpSpecParts = file.ssh.jump?.split(/[,@:]/) ?? []
-  return [name, address, host].some(alias => jumpSpecParts.includes(alias))
+  return [nodeName, address, host].some(alias => jumpSpecParts.includes(alias))
 }
 
 async function refuseUnsafeReboots(
@@ -97,10 +97,10 @@ async function refuseUnsafeReboots(
       )
     if (group.length > 1) throw refusedError(`${nodesText} share a host, so a reboot would take them down together.`)
   }
-  const undecidedNodes = hostFacts.flatMap(({ node, needsReboot }) => (needsReboot === undefined ? node : []))
-  if (rebootMode === 'if-needed' && undecidedNodes.length > 0)
+  const unknownRebootNodes = hostFacts.flatMap(({ node, needsReboot }) => (needsReboot === undefined ? node : []))
+  if (rebootMode === 'if-needed' && unknownRebootNodes.length > 0)
     throw refusedError(
-      `${formatShortList(undecidedNodes)} can't tell whether a reboot is needed.`,
+      `${formatShortList(unknownRebootNodes)} can't tell whether a reboot is needed.`,
       'on Red Hat and CentOS, install yum-utils, which has needs-restarting',
       suggest`or reboot in any case:  --reboot always`,
     )

@@ -34,8 +34,8 @@ export const runCommandHandler: ActionHandler<'run-command'> = {
   async perform(action, ctx, stepContext) {
     const { node } = action
     const maskSecrets = await sendCommandSecrets(ctx, node, stepContext)
-    const unit = listMasterNames(ctx).includes(node) ? dcosUnits.zookeeper : ''
-    const script = withVariables(runCommandScript, { ...getCommandVariables(action), unit })
+    const zookeeperUnit = listMasterNames(ctx).includes(node) ? dcosUnits.zookeeper : ''
+    const script = withVariables(runCommandScript, { ...getCommandVariables(action), unit: zookeeperUnit })
     const log: StepContext['log'] = (line, level) => stepContext.log(maskSecrets(line), level)
     const result = await runOrReattachNodeScript(ctx, { node, script, label: 'command' }, { ...stepContext, log })
     if (result.state === 'ended' && result.exit === 0) return 'the command has ended with exit 0'
@@ -79,9 +79,9 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
   async probe({ node, timeLimit }, ctx, stepContext) {
     const oldBootId = stepContext.nameOf?.(stepContext.part)
     const query = async () => {
-      const nodeStep = await probeNodeScriptState(ctx, node, stepContext)
-      if (nodeStep.state === 'unclear') return nodeStep
-      const isRebootOrdered = nodeStep.state !== 'absent' && nodeStep.state !== 'claimed'
+      const rebootStepState = await probeNodeScriptState(ctx, node, stepContext)
+      if (rebootStepState.state === 'unclear') return rebootStepState
+      const isRebootOrdered = rebootStepState.state !== 'absent' && rebootStepState.state !== 'claimed'
       return oldBootId && (isRebootOrdered || (await fetchBootId(ctx, node)) !== oldBootId) ? 'under-way' : 'absent'
     }
     if (oldBootId === undefined) return query()
@@ -95,25 +95,25 @@ export const rebootNodeHandler: ActionHandler<'reboot-node'> = {
 
   async perform(action, ctx, stepContext) {
     const { node, timeLimit } = action
-    const bootId = stepContext.nameOf?.(stepContext.part) ?? (await recordBootIfDue(action, ctx, stepContext))
-    if (bootId === undefined) return 'it needs no reboot'
+    const oldBootId = stepContext.nameOf?.(stepContext.part) ?? (await recordBootIfDue(action, ctx, stepContext))
+    if (oldBootId === undefined) return 'it needs no reboot'
     // The run may have moved to another host since the id was journaled.
-    await refuseControlHost(node, bootId)
+    await refuseControlHost(node, oldBootId)
     const stepName = getNodeStepName(ctx, node, stepContext)
-    const script = withVariables(rebootScript, { bootId, timeLimit })
+    const script = withVariables(rebootScript, { bootId: oldBootId, timeLimit })
     try {
       await startNodeStep(await ctx.hosts.host(node), { ...stepName, script, token: stepContext.token })
     } catch (error) {
       if (!isConnectionFailure(error)) throw error
     }
     stepContext.log('waiting for its boot')
-    await waitForBoot(action, bootId, ctx, stepContext)
+    await waitForBoot(action, oldBootId, ctx, stepContext)
     // Mesos may not have noticed the boot, so a run that is stopped here would leave an agent down unseen.
     if (!listMasterNames(ctx).includes(node))
       await pollEagerlyUntil(
         agentStartSeconds,
         () => doesAgentAnswer(ctx, node),
-        isAnswering => isAnswering || stepContext.signal.aborted,
+        doesAgentRespond => doesAgentRespond || stepContext.signal.aborted,
       )
     return 'it has rebooted'
   },

@@ -10,10 +10,10 @@ export interface Workload {
   readonly wantedCount: number
   readonly healthyCount: number
   /** The healthy instances that its `minimumHealthCapacity` asks for. Undefined at Marathon's default of 1. */
-  readonly minimumCount: number | undefined
+  readonly minHealthyCount: number | undefined
   readonly hasLocalVolume: boolean
   /** For an SDK service, which brings its tasks back by itself: the app of its scheduler. */
-  readonly scheduler?: string | undefined
+  readonly schedulerAppId?: string | undefined
 }
 
 const countOn = ({ countByAgentId }: Workload, agentIds: readonly string[]): number =>
@@ -26,15 +26,15 @@ export const keepsServing = (workload: Workload, agentId: string): boolean =>
 
 /** Returns the harm that needs an acceptance, if these agents are down together. */
 export function describeOutage(workload: Workload, agentIds: readonly string[]): string | undefined {
-  const { name, isApp, healthyCount, minimumCount = 0, hasLocalVolume, scheduler } = workload
+  const { name, isApp, healthyCount, minHealthyCount = 0, hasLocalVolume, schedulerAppId } = workload
   const lostTaskCount = countOn(workload, agentIds)
-  if (lostTaskCount === 0 || scheduler !== undefined) return undefined
+  if (lostTaskCount === 0 || schedulerAppId !== undefined) return undefined
   if (!isApp) return `${name} loses ${formatCount(lostTaskCount, 'task')}`
   // Marathon's counts don't say which instances are the healthy ones, so assume that these are.
-  const remainingCount = healthyCount - lostTaskCount
-  if (healthyCount === 0 || remainingCount >= Math.max(1, minimumCount)) return undefined
-  if (remainingCount > 0)
-    return `${name} keeps ${remainingCount} of the ${minimumCount} healthy instances that it needs`
+  const remainingHealthyCount = healthyCount - lostTaskCount
+  if (healthyCount === 0 || remainingHealthyCount >= Math.max(1, minHealthyCount)) return undefined
+  if (remainingHealthyCount > 0)
+    return `${name} keeps ${remainingHealthyCount} of the ${minHealthyCount} healthy instances that it needs`
   return `${name} loses its last healthy instance${hasLocalVolume ? ', and waits for its local volume' : ''}`
 }
 
@@ -57,11 +57,11 @@ export function listObstacles(
   { accepted, mustServe = [], baseline }: Tolerance,
 ): readonly Obstacle[] {
   const describeObstacle = (workload: Workload): string | undefined => {
-    const { name, isApp, minimumCount, scheduler, wantedCount, healthyCount } = workload
+    const { name, isApp, minHealthyCount, schedulerAppId, wantedCount, healthyCount } = workload
     const outageText = describeOutage(workload, [agentId, ...busyAgentIds])
     // Without a healthy instance there is no outage to name, but its tasks may serve: a new leader has yet to ask them.
-    const hasSpareInstances = minimumCount !== undefined && healthyCount > 0 && outageText === undefined
-    if (isApp ? !hasSpareInstances : scheduler !== undefined) {
+    const hasSpareInstances = minHealthyCount !== undefined && healthyCount > 0 && outageText === undefined
+    if (isApp ? !hasSpareInstances : schedulerAppId !== undefined) {
       // It loses the instances of one agent at a time.
       if (countOn(workload, busyAgentIds) > 0) return `${name} is losing tasks on another agent`
       if (countMissing(workload) > (baseline.find(({ id }) => id === name)?.tasks ?? 0))

@@ -20,7 +20,7 @@ const downloadTimeoutMs = 20 * 60_000
 const answerTimeoutMs = 30_000
 const maxRedirects = 5
 
-export const isWebUrl = (source: string): boolean => /^https?:\/\//i.test(source)
+export const isWebUrl = (archiveLocation: string): boolean => /^https?:\/\//i.test(archiveLocation)
 
 /** The members of a run share one download. */
 const getLoadedArchives = oncePerContext(() => new Map<string, Promise<Buffer>>())
@@ -37,50 +37,50 @@ export function loadArchive(
   return getOrCreate(getLoadedArchives(ctx), `${archive.sha512} ${version}`, () => readAndCheck(ctx, archive, version))
 }
 
-async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: PinnedArchive, version: string) {
-  const bytesPromise = isWebUrl(source)
+async function readAndCheck(ctx: ContextWithClusterFile, { source, sha512 }: PinnedArchive, zookeeperVersion: string) {
+  const archivePromise = isWebUrl(source)
     ? withWaitIndicator('the download from', new URL(source).host, download(ctx, new URL(source)))
     : readSmallFileBytes(source, maxArchiveBytes)
-  const archiveBytes = await bytesPromise.catch((error: unknown) => {
+  const archiveBytes = await archivePromise.catch((error: unknown) => {
     const suggestions = isWebUrl(source) ? ['this host downloads it; or get it another way, and name the file'] : []
     throw refusedError(`${source} can't be read: ${errorMessage(error).replace(/\.$/, '')}.`, ...suggestions)
   })
-  const digest = createHash('sha512').update(archiveBytes).digest('hex')
-  if (digest !== sha512)
+  const actualSha512 = createHash('sha512').update(archiveBytes).digest('hex')
+  if (actualSha512 !== sha512)
     throw refusedError(
-      `${source} is not the archive with this SHA-512: its digest begins ${digest.slice(0, 16)}, not ${sha512.slice(0, 16)}.`,
+      `${source} is not the archive with this SHA-512: its digest begins ${actualSha512.slice(0, 16)}, not ${sha512.slice(0, 16)}.`,
       'download it again, and take the digest from the .sha512 file of the release',
     )
-  const problem = await findArchiveProblem(archiveBytes, version).catch(
+  const problem = await findArchiveProblem(archiveBytes, zookeeperVersion).catch(
     (error: unknown) => `it is not a whole .tar.gz (${errorMessage(error)})`,
   )
   if (problem === undefined) return archiveBytes
   throw refusedError(
     `${source} can't be installed: ${problem}.`,
-    `take ${getReleaseFolderName(version)}.tar.gz as Apache has published it`,
+    `take ${getReleaseFolderName(zookeeperVersion)}.tar.gz as Apache has published it`,
   )
 }
 
 /** The folder in Apache's archive. */
-export const getReleaseFolderName = (version: string): string =>
-  version.startsWith('3.4.') ? `zookeeper-${version}` : `apache-zookeeper-${version}-bin`
+export const getReleaseFolderName = (zookeeperVersion: string): string =>
+  zookeeperVersion.startsWith('3.4.') ? `zookeeper-${zookeeperVersion}` : `apache-zookeeper-${zookeeperVersion}-bin`
 
 /** Links are refused, because a later entry could be written through one. Apache's archives have none. */
-export async function findArchiveProblem(bytes: Buffer, wantedVersion: string): Promise<string | undefined> {
+export async function findArchiveProblem(archiveBytes: Buffer, wantedVersion: string): Promise<string | undefined> {
   const topFolders = new Set<string>()
   const jarVersions = new Set<string>()
   let unpackedBytes = 0
-  for await (const tarEntry of readTarEntries(Readable.from([bytes]).pipe(createGunzip()))) {
+  for await (const tarEntry of readTarEntries(Readable.from([archiveBytes]).pipe(createGunzip()))) {
     const { name, type, size = 0 } = tarEntry.header
     tarEntry.resume()
-    const [top = '', ...below] = name.split('/').filter(segment => segment !== '' && segment !== '.')
-    if (name.startsWith('/') || [top, ...below].includes('..')) return `its entry ${name} leaves the folder`
+    const [topFolder = '', ...subPath] = name.split('/').filter(segment => segment !== '' && segment !== '.')
+    if (name.startsWith('/') || [topFolder, ...subPath].includes('..')) return `its entry ${name} leaves the folder`
     if (type !== 'file' && type !== 'directory') return `its entry ${name} is no file or folder, but a ${type}`
     unpackedBytes += 512 + size
     if (unpackedBytes > maxUnpackedBytes) return 'it unpacks to more than 1 GiB'
     // macOS adds files that begin with `._`.
-    if (top !== '' && !top.startsWith('._')) topFolders.add(top)
-    const [, jarVersion] = /^(?:lib\/)?zookeeper-(\d+\.\d+\.\d+)\.jar$/.exec(below.join('/')) ?? []
+    if (topFolder !== '' && !topFolder.startsWith('._')) topFolders.add(topFolder)
+    const [, jarVersion] = /^(?:lib\/)?zookeeper-(\d+\.\d+\.\d+)\.jar$/.exec(subPath.join('/')) ?? []
     if (jarVersion) jarVersions.add(jarVersion)
   }
   if (topFolders.size !== 1) return 'it does not hold exactly one folder'
@@ -91,27 +91,27 @@ export async function findArchiveProblem(bytes: Buffer, wantedVersion: string): 
 }
 
 async function download({ file }: ContextWithClusterFile, startUrl: URL): Promise<Buffer> {
-  const server = file.upgrade.archiveServer
-  let url = new URL(startUrl)
+  const archiveServer = file.upgrade.archiveServer
+  let currentUrl = new URL(startUrl)
   for (let redirectCount = 0; redirectCount <= maxRedirects; redirectCount++) {
-    const requestUrl = new URL(url)
-    if (server && url.origin === new URL(server.url).origin) {
-      const loginSecret = await readSecret('upgrade.archiveServer.login', server.login, process.env)
+    const requestUrl = new URL(currentUrl)
+    if (archiveServer && currentUrl.origin === new URL(archiveServer.url).origin) {
+      const loginSecret = await readSecret('upgrade.archiveServer.login', archiveServer.login, process.env)
       const [user = '', password = ''] = loginSecret.reveal().split(/:(.*)/s, 2)
       Object.assign(requestUrl, { username: encodeURIComponent(user), password: encodeURIComponent(password) })
     }
     const requestOptions = { method: 'GET', timeoutMs: downloadTimeoutMs, isFromServer: () => false } as const
-    const sending = sendSmallRequest(requestUrl, { ...requestOptions, answerTimeoutMs }, defaultProxyEnvironmentOptions)
-    const { status, response, discard } = (await sending).answer
+    const request = sendSmallRequest(requestUrl, { ...requestOptions, answerTimeoutMs }, defaultProxyEnvironmentOptions)
+    const { status, response, discard } = (await request).answer
     if (status === 200) return readBody(response)
     discard()
     const { location } = response.headers
     if (status < 300 || status >= 400 || !location) {
-      const loginHint =
+      const loginSuggestion =
         status === 401 || status === 403 ? '; a login goes into upgrade.archiveServer in the cluster file' : ''
-      throw new OperationError(`${url.host} answered ${status}${loginHint}`)
+      throw new OperationError(`${currentUrl.host} answered ${status}${loginSuggestion}`)
     }
-    url = new URL(location, url)
+    currentUrl = new URL(location, currentUrl)
   }
   throw new OperationError(`it redirects more than ${maxRedirects} times`)
 }

@@ -39,12 +39,12 @@ import { findVersionStepNeeds } from './version-steps.ts'
 
 export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, isOutageAccepted, ifDown }, ctx) => {
   const memberNames = listMasterNames(ctx)
-  const peers = memberNames.filter(name => name !== node)
+  const peerNames = memberNames.filter(name => name !== node)
   const wanted = 'all others in sync, and a quorum of them'
   if (ifDown) await waitOutElection(ctx, node)
-  const [members, runningStepsVerdict] = await Promise.all([
+  const [memberStatuses, runningStepsVerdict] = await Promise.all([
     fetchZookeeperMembers(ctx, memberNames),
-    checkNoRunningSteps(ctx, peers, 'pass'),
+    checkNoRunningSteps(ctx, peerNames, 'pass'),
   ])
   if (runningStepsVerdict) return runningStepsVerdict
   if (ifDown && (await fetchZookeeperState(ctx, node).then(() => false, provesServiceDown)))
@@ -53,13 +53,13 @@ export const memberCanStopCheck: GateCheck<'member-can-stop'> = async ({ node, i
     const saw = `without ${node}, there is no quorum`
     if (!isOutageAccepted) return { well: false, saw, wanted }
     // The others can't serve before it is back.
-    if (members.some(({ name, state }) => name === node && state === 'out')) return { well: true, saw, wanted }
+    if (memberStatuses.some(({ name, state }) => name === node && state === 'out')) return { well: true, saw, wanted }
   }
-  const quorumProblem = findQuorumProblemWithout(node, members)
-  const otherMembers = members.filter(({ name }) => name !== node)
+  const quorumProblem = findQuorumProblemWithout(node, memberStatuses)
+  const otherMembers = memberStatuses.filter(({ name }) => name !== node)
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, otherMembers)
-  const saw = peers.length === 0 ? 'it is the only server' : `${peers.join(', ')} in sync`
-  return (await checkMembersHaveSameData(ctx, node, peers, 'restart')) ?? { well: true, saw, wanted }
+  const observedText = peerNames.length === 0 ? 'it is the only server' : `${peerNames.join(', ')} in sync`
+  return (await checkMembersHaveSameData(ctx, node, peerNames, 'restart')) ?? { well: true, saw: observedText, wanted }
 }
 
 /** There is no election unless a quorum of servers runs. */
@@ -79,8 +79,8 @@ export function explainProblem(
   wanted: string,
   members: readonly ZookeeperMemberStatus[],
 ): CheckVerdict {
-  const listNamesInState = (...statuses: readonly string[]) =>
-    members.flatMap(({ name, state }) => (statuses.includes(state) ? [name] : []))
+  const listNamesInState = (...memberStates: readonly string[]) =>
+    members.flatMap(({ name, state }) => (memberStates.includes(state) ? [name] : []))
   const downNames = listNamesInState('out', 'behind')
   const unknown = listNamesInState('unknown')
   if (downNames.length === 0 && unknown.length > 0)
@@ -92,29 +92,29 @@ export const membersServeCheck: GateCheck<'members-serve'> = async (
   { members: memberNames, version, unlessNoneServes },
   ctx,
 ) => {
-  const wanted = `${memberNames.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
+  const expectedText = `${memberNames.join(', ')} in sync${version === undefined ? '' : `, with ${version}`}`
   const allMembers = await fetchZookeeperMembers(ctx, listMasterNames(ctx))
   if (unlessNoneServes && allMembers.every(({ state }) => state === 'out'))
-    return { well: true, saw: 'no member serves yet', wanted }
-  const namedAndLeader = allMembers.filter(({ name, state }) => memberNames.includes(name) || state === 'leads')
-  const quorumProblem = findQuorumProblem(namedAndLeader)
-  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, namedAndLeader)
+    return { well: true, saw: 'no member serves yet', wanted: expectedText }
+  const checkedMembers = allMembers.filter(({ name, state }) => memberNames.includes(name) || state === 'leads')
+  const quorumProblem = findQuorumProblem(checkedMembers)
+  if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, expectedText, checkedMembers)
   const states = await Promise.all(memberNames.map(async name => ({ name, ...(await fetchZookeeperState(ctx, name)) })))
   // A leader with leaderServes=no tells nothing. Among several, it has told its version as a follower.
-  const outliers = states.filter(
+  const wrongVersions = states.filter(
     state => version !== undefined && state.version !== version && !(state.takesNoClients && memberNames.length > 1),
   )
-  if (outliers.length > 0) {
-    const saw = outliers.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
-    return { well: false, saw, wanted }
+  if (wrongVersions.length > 0) {
+    const saw = wrongVersions.map(state => `${state.name} runs ${state.version ?? 'an unknown version'}`).join('; ')
+    return { well: false, saw, wanted: expectedText }
   }
   const znodeComparison = await compareMemberZnodeCounts(ctx, listServing(allMembers))
-  const suspectNames = znodeComparison.hasMajority ? findDivergedMembers(znodeComparison) : memberNames
-  if (hasDivergedMembers(znodeComparison) && suspectNames.some(name => memberNames.includes(name))) {
-    const remedy = afterAbandoningRun(suggestDisagreementFix(znodeComparison, znodeComparison.leader))
-    return { well: false, saw: formatDisagreement(znodeComparison), wanted, remedy }
+  const possiblyDivergedNames = znodeComparison.hasMajority ? findDivergedMembers(znodeComparison) : memberNames
+  if (hasDivergedMembers(znodeComparison) && possiblyDivergedNames.some(name => memberNames.includes(name))) {
+    const suggestion = afterAbandoningRun(suggestDisagreementFix(znodeComparison, znodeComparison.leader))
+    return { well: false, saw: formatDisagreement(znodeComparison), wanted: expectedText, remedy: suggestion }
   }
-  return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted }
+  return { well: true, saw: states.map(({ name, mode }) => `${name} ${mode}`).join(', '), wanted: expectedText }
 }
 
 export const membersCanUpgradeCheck: GateCheck<'members-can-upgrade'> = async ({ to, members }, ctx) => {
@@ -142,9 +142,9 @@ async function findUpgradeProblems(
 ): Promise<readonly string[]> {
   const host = await ctx.hosts.host(node)
   const [server] = await Promise.all([inspectServer(ctx, node), assertNodeCanRunSteps(host)])
-  const { problems, archiveProblems, lines, needsLogback } = findVersionStepNeeds(server, targetVersion)
+  const { problems, archiveProblems, settingLines, needsLogback } = findVersionStepNeeds(server, targetVersion)
   const { config } = getEnsembleMember(ctx, node)
-  const edits = lines.length > 0 || (needsLogback && programSwitch !== undefined)
+  const edits = settingLines.length > 0 || (needsLogback && programSwitch !== undefined)
   const checkScripts = [
     ...(programSwitch ? [buildCheckProgramsScript(programSwitch, listKeptPaths(ctx, node))] : []),
     ...(edits ? [buildEditSettingsScript(config, 'check', [])] : []),
@@ -167,13 +167,13 @@ export function listKeptPaths(ctx: ClusterContext, node: NodeName): readonly str
 }
 
 export const serverKeptDataCheck: GateCheck<'server-kept-data'> = async ({ node, zxid }, ctx) => {
-  const now = (await fetchZookeeperState(ctx, node)).zxid
-  const saw = `zxid ${formatHex(now)}`
-  const wanted = `at least ${zxid}, as before`
-  if (now >= BigInt(zxid)) return { well: true, saw, wanted }
+  const currentZxid = (await fetchZookeeperState(ctx, node)).zxid
+  const observedText = `zxid ${formatHex(currentZxid)}`
+  const expectedText = `at least ${zxid}, as before`
+  if (currentZxid >= BigInt(zxid)) return { well: true, saw: observedText, wanted: expectedText }
   const { dataDir } = getEnsembleMember(ctx, node)
   const remedy = suggest`stop it, put its data back into ${dataDir}, and start it; or abandon this run, and then:  dcosctl restore latest --only zookeeper`
-  return { well: false, saw: `it has started without its data, at ${saw}`, wanted, remedy }
+  return { well: false, saw: `it has started without its data, at ${observedText}`, wanted: expectedText, remedy }
 }
 
 export const memberHasSnapshotCheck: GateCheck<'member-has-snapshot'> = async ({ node }, ctx) => {
@@ -183,6 +183,6 @@ export const memberHasSnapshotCheck: GateCheck<'member-has-snapshot'> = async ({
 
 export const versionReadsDataCheck: GateCheck<'version-reads-data'> = async ({ node, version }, ctx) => {
   const problem = await findDataThatVersionCannotRead(ctx, node, version)
-  const wanted = `only files that ${version} reads`
-  return { well: problem === undefined, saw: problem ?? wanted, wanted }
+  const expectedText = `only files that ${version} reads`
+  return { well: problem === undefined, saw: problem ?? expectedText, wanted: expectedText }
 }

@@ -28,32 +28,32 @@ export function addChangingMembers(ctx: ClusterContext, plan: DcosPlan): void {
  * @throws DcosctlError REFUSED
  */
 export async function prepareClusterFileEdits(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
-  const edits = listFileEdits(plan)
-  if (edits.length === 0) return plan
-  const path = getClusterFilePath(ctx.file) ?? ''
+  const editActions = listFileEdits(plan)
+  if (editActions.length === 0) return plan
+  const clusterFilePath = getClusterFilePath(ctx.file) ?? ''
   try {
-    const { text } = await openForRewrite(path)
-    edits.reduce((editedText, { node, edit }) => editMemberInText(editedText, node, edit), text)
+    const { text } = await openForRewrite(clusterFilePath)
+    editActions.reduce((editedText, { node, edit }) => editMemberInText(editedText, node, edit), text)
   } catch (error) {
     throw refusedError(
-      `The cluster file must follow this change, and ${path} can't be edited: ${errorMessage(error)}.`,
+      `The cluster file must follow this change, and ${clusterFilePath} can't be edited: ${errorMessage(error)}.`,
       suggest`work with a copy that can, and put it in place afterwards:  --config FILE`,
     )
   }
   addChangingMembers(ctx, plan)
-  return addNotes(plan, [changeNote(`${path} follows. Renew any copy of it afterwards.`)])
+  return addNotes(plan, [changeNote(`${clusterFilePath} follows. Renew any copy of it afterwards.`)])
 }
 
 export const editClusterFileHandler: ActionHandler<'edit-cluster-file'> = {
   /** It changes nothing if it is repeated. */
   probe: async () => 'absent',
   async perform({ node, edit }, ctx) {
-    const path = getClusterFilePath(ctx.file) ?? ''
-    const { text, save } = await openForRewrite(path)
+    const clusterFilePath = getClusterFilePath(ctx.file) ?? ''
+    const { text, save } = await openForRewrite(clusterFilePath)
     const newText = editMemberInText(text, node, edit)
     if (newText !== text) await save(newText)
     const member = parseMembers(newText).find(({ name }) => name === node)
     if (member) ctx.setChangingMember?.(member)
-    return `${path} ${member ? 'has' : 'no longer has'} ${node}`
+    return `${clusterFilePath} ${member ? 'has' : 'no longer has'} ${node}`
   },
 }

@@ -23,17 +23,17 @@ export interface ClassPathFacts {
 
 /** Returns undefined if the class path does not show an installation from an archive. */
 export function readClassPath(
-  process: Pick<ZookeeperProcess, 'command' | 'folder' | 'classPathVariable'>,
+  process: Pick<ZookeeperProcess, 'argv' | 'cwd' | 'classPathVariable'>,
 ): ClassPathFacts | undefined {
-  const { folder } = process
-  const entries = listClassPath(process)
-  const zookeeperJar = entries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
-  const wildcard = entries.find(entry => /(^|\/)lib\/\*$/.test(entry))
+  const { cwd } = process
+  const classPathEntries = listClassPath(process)
+  const zookeeperJar = classPathEntries.find(entry => /(^|\/)zookeeper-\d[\d.]*\.jar$/.test(entry))
+  const wildcard = classPathEntries.find(entry => /(^|\/)lib\/\*$/.test(entry))
   const zookeeperEntry = zookeeperJar ?? wildcard
   if (zookeeperEntry === undefined) return undefined
-  const home = dirname(resolve(folder, zookeeperEntry)).replace(/\/lib$/, '')
+  const home = dirname(resolve(cwd, zookeeperEntry)).replace(/\/lib$/, '')
   if (zookeeperEntry.includes('/bin/../')) return { home, madeBy: 'script' }
-  return { home, madeBy: wildcard !== undefined && resolve(folder, wildcard) === `${home}/lib/*` ? 'wildcard' : 'hand' }
+  return { home, madeBy: wildcard !== undefined && resolve(cwd, wildcard) === `${home}/lib/*` ? 'wildcard' : 'hand' }
 }
 
 const inspectScript = readScript(import.meta, 'scripts/inspect-server.sh')
@@ -41,11 +41,11 @@ const inspectScript = readScript(import.meta, 'scripts/inspect-server.sh')
 export interface InspectedServer extends ServerFacts {
   readonly node: NodeName
   readonly config: string
-  readonly snapshotKib: number
+  readonly largestSnapshotKib: number
   /** Returns the settings whose value is a path in this folder. */
   findMentions(folder: string): readonly string[]
   readonly installation:
-    | (ClassPathFacts & { readonly realFolder: string; readonly isLink: boolean; readonly ownJars: readonly string[] })
+    | (ClassPathFacts & { readonly realHome: string; readonly isSymlink: boolean; readonly ownJars: readonly string[] })
     | undefined
 }
 
@@ -60,7 +60,7 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
   // An empty entry is the working folder.
   const classFolders = listClassPath(process)
     .filter(classPathEntry => !/(\.jar|\*)$/.test(classPathEntry))
-    .map(classPathEntry => resolve(process.folder, classPathEntry))
+    .map(classPathEntry => resolve(process.cwd, classPathEntry))
   const output = await runScriptOrThrow(await ctx.hosts.host(node), 'looking at its installation', inspectScript, {
     runAs: { user: runAs },
     variables: {
@@ -78,26 +78,26 @@ export async function inspectServer(ctx: ClusterContext, node: NodeName): Promis
   // A leader with leaderServes=no does not tell its version.
   const version = serverState.version ?? getOutputValues('jar')[0]
   if (version === undefined) throw new OperationError(`ZooKeeper on ${node} does not tell its version`)
-  const missesLogback = getOutputValues('logback').length > 0 && !setup.properties?.has('logback.configurationFile')
+  const lacksLogback = getOutputValues('logback').length > 0 && !setup.properties?.has('logback.configurationFile')
   return {
     node,
     version,
     config: setup.config,
     findMentions: folder =>
-      [...setup.settings, ['its command line', process.command.join(' ')] as const].flatMap(([settingName, value]) =>
+      [...setup.settings, ['its command line', process.argv.join(' ')] as const].flatMap(([settingName, value]) =>
         `${value}/`.includes(`${folder}/`) ? [settingName] : [],
       ),
     getSetting: settingName => getZookeeperProperty(setup, settingName),
-    portsOfOthers: parseListeningSockets(output).flatMap(({ isOwn, port }) => (isOwn ? [] : [port])),
+    portsOfOtherPrograms: parseListeningSockets(output).flatMap(({ isOwn, port }) => (isOwn ? [] : [port])),
     hasSnapshot: getOutputValues('snapshot').length > 0,
-    snapshotKib: getOutputValues('snapshot').reduce((maxKib, kib) => Math.max(maxKib, Number(kib) || 0), 0),
+    largestSnapshotKib: getOutputValues('snapshot').reduce((maxKib, kib) => Math.max(maxKib, Number(kib) || 0), 0),
     mayUseDigestMd5: getOutputValues('digest').length > 0 || setup.properties === undefined,
-    hasHeapLimit: process.command.some(argument => argument.startsWith('-Xmx')),
-    foldersWithoutLogback: missesLogback ? getOutputValues('searched') : undefined,
+    hasHeapLimit: process.argv.some(argument => argument.startsWith('-Xmx')),
+    foldersWithoutLogback: lacksLogback ? getOutputValues('searched') : undefined,
     installation: classPathFacts && {
       ...classPathFacts,
-      realFolder: getOutputValues('real')[0] ?? classPathFacts.home,
-      isLink: getOutputValues('link').length > 0,
+      realHome: getOutputValues('real')[0] ?? classPathFacts.home,
+      isSymlink: getOutputValues('link').length > 0,
       ownJars: getOutputValues('own-jar'),
     },
   }

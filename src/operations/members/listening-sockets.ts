@@ -10,7 +10,7 @@ export interface ListeningSocket {
 }
 
 export function parseListeningSockets(output: string): readonly ListeningSocket[] {
-  const ownInodes = new Set([...output.matchAll(/^own (\d+)$/gm)].map(([, inode]) => inode))
+  const serverSocketInodes = new Set([...output.matchAll(/^own (\d+)$/gm)].map(([, inode]) => inode))
   const [, minRandomPort, maxRandomPort] = /^random (\d+)\s+(\d+)/m.exec(output) ?? []
   return [...output.matchAll(/^listens (\w+):(\w+) (\d+)$/gm)].map(([, rawAddressHex = '', portHex = '', inode]) => {
     const port = Number.parseInt(portHex, 16)
@@ -19,7 +19,7 @@ export function parseListeningSockets(output: string): readonly ListeningSocket[
     return {
       port,
       address: /^0+$/.test(addressHex) ? undefined : addressHex,
-      isOwn: ownInodes.has(inode),
+      isOwn: serverSocketInodes.has(inode),
       mayBeRandom: port >= Number(minRandomPort) && port <= Number(maxRandomPort),
     }
   })
@@ -28,5 +28,5 @@ export function parseListeningSockets(output: string): readonly ListeningSocket[
 /** The kernel prints each 32 bits of an address with the lowest byte first. */
 export const isLoopback = ({ address = '' }: ListeningSocket): boolean => /^(\w{6}7F|0{24}01000000)$/.test(address)
 
-export const isSameEndpoint = (a: ListeningSocket, b: ListeningSocket): boolean =>
-  a.port === b.port && (a.address === b.address || a.address === undefined || b.address === undefined)
+export const isSameEndpoint = (socket: ListeningSocket, b: ListeningSocket): boolean =>
+  socket.port === b.port && (socket.address === b.address || socket.address === undefined || b.address === undefined)

@@ -26,9 +26,9 @@ export async function findUnreadableData(
   for (const { file } of selectTransactionLogsAfterZxid(logs, snapshot?.zxid ?? 0n))
     for await (const logPart of decodeTransactionLog(await openFile(file))) {
       for (const { transaction } of logPart.kind === 'records' ? logPart.records : []) {
-        const { zxid, change, since35 } = transaction
+        const { zxid, change, isZk35Plus } = transaction
         const reason =
-          isBefore35 && (since35 || createsNewKind(change))
+          isBefore35 && (isZk35Plus || createsNewKind(change))
             ? 'is of a kind that came with 3.5'
             : zxid > (snapshot?.zxid ?? 0n) && hasCreate2InMulti(change) && 'is a multi that it would silently skip'
         if (reason) return `transaction 0x${zxid.toString(16)} in ${file} ${reason}`
@@ -44,18 +44,18 @@ export async function findUnreadableData(
 
 const createsNewKind = (change: TxnBody): boolean =>
   change.kind === 'multi'
-    ? change.changes.some(createsNewKind)
+    ? change.subChanges.some(createsNewKind)
     : change.kind === 'create' && ['container', 'ttl'].includes(change.lifetime.kind)
 
 const hasCreate2InMulti = (change: TxnBody): boolean =>
-  change.kind === 'multi' && change.changes.some(subChange => subChange.kind === 'create' && subChange.isCreate2)
+  change.kind === 'multi' && change.subChanges.some(subChange => subChange.kind === 'create' && subChange.isCreate2)
 
 const hasNewKind = (owner: bigint): boolean => owner === CONTAINER_OWNER || owner >> 40n === 0xff0000n
 
 export async function findDataThatVersionCannotRead(
   ctx: ClusterContext,
   node: NodeName,
-  version: string,
+  zookeeperVersion: string,
 ): Promise<string | undefined> {
   const { runAs: user, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, node)
   const host = await ctx.hosts.host(node)
@@ -66,7 +66,7 @@ export async function findDataThatVersionCannotRead(
     args: [dataDir, dataLogDir],
     timeoutMs: 30_000,
   })
-  return findUnreadableData(version, [...new Set(fileListing.split('\n'))], filePath =>
+  return findUnreadableData(zookeeperVersion, [...new Set(fileListing.split('\n'))], filePath =>
     host.stream('exec cat -- "$1"', { purpose: 'reading its data', runAs, args: [filePath], idleTimeoutMs: 60_000 }),
   )
 }

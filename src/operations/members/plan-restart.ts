@@ -33,18 +33,18 @@ export async function getRolloutOptions(
   const [only, ...others] = listMasterNames(ctx)
   const standaloneState =
     only !== undefined && others.length === 0 ? await fetchZookeeperState(ctx, only).catch(() => undefined) : undefined
-  const needed = memberNames.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
+  const quorumCriticalNodes = memberNames.filter(node => !hasQuorumWithout(listZookeeperVoters(ctx), node))
   const outageReason =
     others.length === 0
       ? 'There is only one server: while it is down, its clients have no service.'
-      : `Without ${needed.join(' or ')} there is no quorum: meanwhile, clients have no service.`
+      : `Without ${quorumCriticalNodes.join(' or ')} there is no quorum: meanwhile, clients have no service.`
   return {
     cluster: ctx.file.cluster,
-    withoutUnit: memberNames.filter(node => getEnsembleMember(ctx, node).unit === undefined),
+    noUnitNodes: memberNames.filter(node => getEnsembleMember(ctx, node).unit === undefined),
     // A server that has written nothing reports 0 or -1.
     standaloneZxid: standaloneState && standaloneState.zxid > 0n ? formatHex(standaloneState.zxid) : undefined,
     timeouts: getGateTimeouts(ctx.file),
-    accepted: needed.length > 0 ? [acceptRisk(outageRisk, outageReason)] : [],
+    accepted: quorumCriticalNodes.length > 0 ? [acceptRisk(outageRisk, outageReason)] : [],
   }
 }
 
@@ -57,9 +57,9 @@ export async function getRepairOptions(
   const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
   return {
     ...(await getRolloutOptions(ctx, memberNames, acceptRisk)),
-    repairs: {
+    downState: {
       downNodes: allMembers.filter(isDown).map(({ node }) => node),
-      servesNone: allMembers.every(isDown),
+      noMemberServes: allMembers.every(isDown),
     },
   }
 }

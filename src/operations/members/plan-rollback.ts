@@ -34,14 +34,14 @@ function listChangedMembers(plan: DcosPlan, { steps }: RunState) {
   )
   return lanes.flatMap(({ node, parts }) => {
     const begun = parts.filter(part => part.kind === 'step').filter(({ id }) => steps.get(id)?.is !== 'not-started')
-    const lines = begun.flatMap(({ action }) => (action.do === 'add-settings' ? action.lines : []))
+    const addedSettingLines = begun.flatMap(({ action }) => (action.do === 'add-settings' ? action.lines : []))
     const [switched] = begun.flatMap(({ id, action }) =>
       action.do === 'switch-programs' ? [{ ...action.programs, isFinished: steps.get(id)?.is === 'finished' }] : [],
     )
     const [planned] = parts.flatMap(lanePart =>
       lanePart.kind === 'step' && lanePart.action.do === 'switch-programs' ? [lanePart.action.programs] : [],
     )
-    return switched || lines.length > 0 ? [{ node, lines, switched, planned }] : []
+    return switched || addedSettingLines.length > 0 ? [{ node, lines: addedSettingLines, switched, planned }] : []
   })
 }
 
@@ -88,15 +88,15 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
         `${node} runs ${version} now, not the ${to.version} of run ${run}.`,
         suggest`roll back the later upgrade first; see:  dcosctl run list`,
       )
-    const problem = await findDataThatVersionCannotRead(ctx, node, from.version)
-    if (problem !== undefined)
+    const unreadableReason = await findDataThatVersionCannotRead(ctx, node, from.version)
+    if (unreadableReason !== undefined)
       throw refusedError(
-        `${from.version} can no longer read the data of ${node}: ${problem}.`,
+        `${from.version} can no longer read the data of ${node}: ${unreadableReason}.`,
         suggest`stay on ${to.version}; or set up a new ensemble with ${from.version}, and restore into it:  dcosctl restore latest --only zookeeper --config new.yaml`,
       )
-    const programs = { home, isLink, from: to, to: from }
-    await assertCanSwitch(ctx, node, programs)
-    memberRollbacks.push({ node, lines, programs })
+    const reverseSwitch = { home, isLink, from: to, to: from }
+    await assertCanSwitch(ctx, node, reverseSwitch)
+    memberRollbacks.push({ node, lines, programs: reverseSwitch })
   }
   const isRunOpen = state.status.is === 'paused' || state.status.is === 'running'
   if (memberRollbacks.length === 0)
@@ -108,14 +108,14 @@ export async function planEnsembleRollback(ctx: ClusterContext, state: RunState,
     )
   // The upgrade's acceptance of an outage holds for its way back.
   const acceptRisk = createRiskAcceptanceChecker({ accepted: upgradePlan.accepted }, userName)
-  const limitNotes = memberRollbacks.flatMap(({ programs }) =>
+  const rollbackLimitNotes = memberRollbacks.flatMap(({ programs }) =>
     programs ? [`A rollback is possible ${describeRollbackLimit(programs.to.version, programs.from.version)}.`] : [],
   )
   const nodesToSwitch = memberRollbacks.flatMap(({ node, programs }) => (programs ? [node] : []))
   const notes = omitFalse<Note>(
     isRunOpen && `Run ${run} is abandoned first.`,
     changeNote('Only programs and settings go back. The data stays as it is now.'),
-    ...new Set(limitNotes),
+    ...new Set(rollbackLimitNotes),
     ...(await describeLeftOutTrials(ctx, nodesToSwitch)),
   )
   const { to } = upgradePlan.madeFrom

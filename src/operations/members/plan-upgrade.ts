@@ -45,16 +45,16 @@ export async function planEnsembleUpgrade(
 ): Promise<DcosPlan> {
   const request = parseUpgradeRequest(ctx.file, flags)
   await ctx.store()
-  const options = await gatherOptions(ctx, request, flags, operatorName)
-  const madeFrom = {
+  const upgradeOptions = await gatherOptions(ctx, request, flags, operatorName)
+  const planOrigin = {
     command: 'upgrade-ensemble',
     to: request.to,
     archive: 'archive' in request ? request.archive : null,
   } as const
-  if (options.members.length === 0) return { ...buildNothingToUpgradePlan(options), madeFrom }
+  if (upgradeOptions.members.length === 0) return { ...buildNothingToUpgradePlan(upgradeOptions), madeFrom: planOrigin }
   const backupParts = await planEnsembleBackupParts(ctx, { purpose: 'before-upgrade' })
-  const plan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(options, backupParts), options)
-  return addSigningKeyNoteToPlan(ctx, { ...plan, madeFrom })
+  const plan = await addMemberTimeEstimate(buildEnsembleUpgradePlan(upgradeOptions, backupParts), upgradeOptions)
+  return addSigningKeyNoteToPlan(ctx, { ...plan, madeFrom: planOrigin })
 }
 
 /** @throws DcosctlError USAGE or REFUSED */
@@ -84,43 +84,45 @@ async function gatherOptions(
   const risks = new Map(versions.flatMap(from => checkVersionStep(from, to, acceptRisk)).map(risk => [risk.what, risk]))
   const nodesToUpgrade = serversToUpgrade.map(({ node }) => node)
   const rolloutOptions = await getRolloutOptions(ctx, nodesToUpgrade, acceptRisk)
-  const members = serversToUpgrade.map(server => {
+  const memberUpgrades = serversToUpgrade.map(server => {
     assertStartFindsNewJars(ctx, server)
-    const { lines, needsLogback } = findVersionStepNeeds(server, to)
-    const install =
+    const { settingLines, needsLogback } = findVersionStepNeeds(server, to)
+    const installMethod =
       'archive' in request
         ? { archive: request.archive, programs: planProgramSwitch(server, to) }
         : { command: request.command, timeLimit: request.timeLimit }
     return {
       node: server.node,
-      from: server.version,
-      lines,
+      fromVersion: server.version,
+      zooCfgLines: settingLines,
       needsLogback: needsLogback && 'archive' in request,
-      install,
+      installMethod,
     }
   })
   await ('archive' in request ? loadArchive(ctx, request.archive, to) : readInstallSecrets(ctx.file))
-  const done = allServers.filter(({ version }) => version === to).map(({ node }) => node)
+  const upToDateNodes = allServers.filter(({ version }) => version === to).map(({ node }) => node)
   return {
     ...rolloutOptions,
     // A saved plan compares the order of these steps, and another member may lead by then.
-    withoutUnit: allMembers.filter(node => rolloutOptions.withoutUnit.includes(node)),
+    noUnitNodes: allMembers.filter(node => rolloutOptions.noUnitNodes.includes(node)),
     accepted: [...risks.values(), ...rolloutOptions.accepted],
     to,
-    members,
+    members: memberUpgrades,
     allMembers,
     copies: listCopyStoreNames(ctx),
     warnings:
       'archive' in request
         ? mergeByMember(serversToUpgrade, server => warnOfOldFolderInUse(ctx, server, to)).map(getNoteText)
         : omitFalse(
-            done.length > 0 &&
-              `Your command is not run on ${formatFullList(done)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${done.length === allServers.length ? '--members' : done.join(' ')} --install-command '…' --reason '…'`,
+            upToDateNodes.length > 0 &&
+              `Your command is not run on ${formatFullList(upToDateNodes)}, because the version is ${to} already. To run it whatever the version:  dcosctl node restart ${upToDateNodes.length === allServers.length ? '--members' : upToDateNodes.join(' ')} --install-command '…' --reason '…'`,
           ),
-    requiredKib: Math.max(...allServers.map(({ snapshotKib }) => snapshotKib)),
+    requiredKib: Math.max(...allServers.map(({ largestSnapshotKib }) => largestSnapshotKib)),
     notes: omitFalse(
       describeRoles(sortedMembers),
-      'archive' in request && done.length > 0 && `Not touched, because on ${to} already: ${formatFullList(done)}.`,
+      'archive' in request &&
+        upToDateNodes.length > 0 &&
+        `Not touched, because on ${to} already: ${formatFullList(upToDateNodes)}.`,
       ...mergeByMember(serversToUpgrade, server => [
         ...findVersionStepNeeds(server, to).notes,
         ...('archive' in request ? describeArchiveUpgrade(server, to) : describeCommandUpgrade(ctx, server)),
@@ -152,10 +154,10 @@ function mergeByMember(
 ): readonly Note[] {
   const memberNotes = servers.flatMap(server => describeServer(server).map(note => ({ note, node: server.node })))
   return [...Map.groupBy(memberNotes, ({ note }) => getNoteText(note))].map(([noteText, group]) => {
-    const text =
+    const mergedText =
       group.length === servers.length ? noteText : `On ${formatFullList(group.map(({ node }) => node))}: ${noteText}`
     const firstNote = group[0]?.note
-    return typeof firstNote === 'object' ? { ...firstNote, text } : text
+    return typeof firstNote === 'object' ? { ...firstNote, text: mergedText } : mergedText
   })
 }
 
@@ -187,13 +189,13 @@ function describeArchiveUpgrade(server: InspectedServer, to: string): readonly N
 /** The server would not start, or start empty, once the old folder with its links is deleted. */
 function warnOfOldFolderInUse(ctx: ClusterContext, server: InspectedServer, targetVersion: string): readonly string[] {
   const { home, isLink, from } = planProgramSwitch(server, targetVersion)
-  const mentioningPlaces = isLink ? server.findMentions(from.folder) : []
+  const settingsNamingOldFolder = isLink ? server.findMentions(from.folder) : []
   const { config, dataDir, dataLogDir = dataDir } = getEnsembleMember(ctx, server.node)
   const isInClusterFile = isLink && [config, dataDir, dataLogDir].some(path => path.startsWith(`${from.folder}/`))
   return omitFalse(
-    mentioningPlaces.length > 0 &&
-      `Don't delete ${from.folder} afterwards: it is named in ${formatFullList(mentioningPlaces)}. First write ${home} there and wherever the cluster file has that folder, and restart.`,
-    mentioningPlaces.length === 0 &&
+    settingsNamingOldFolder.length > 0 &&
+      `Don't delete ${from.folder} afterwards: it is named in ${formatFullList(settingsNamingOldFolder)}. First write ${home} there and wherever the cluster file has that folder, and restart.`,
+    settingsNamingOldFolder.length === 0 &&
       isInClusterFile &&
       `Don't delete ${from.folder} afterwards: the cluster file names it. First write ${home} there.`,
   )
@@ -220,23 +222,23 @@ export function planProgramSwitch(
       suggest`use your packages or a script:  dcosctl upgrade --to ${targetVersion} --install-command '…'`,
     )
   if (!installation) throw refuse('its class path shows no folder of one')
-  const { home, realFolder, madeBy } = installation
+  const { home, realHome, madeBy } = installation
   if (madeBy === 'hand') throw refuse(`its class path names single jars in ${home}, and is not made by bin/zkServer.sh`)
   // A link without a version in its target only puts the folder on another disk.
-  const isLink = installation.isLink && /\d\.\d/.test(basename(realFolder))
+  const isLink = installation.isSymlink && /\d\.\d/.test(basename(realHome))
   const parsedSwitch = programSwitchSchema.safeParse({
     home,
     isLink,
-    from: { version, folder: isLink ? realFolder : `${home}/.dcosctl/${version}` },
+    from: { version, folder: isLink ? realHome : `${home}/.dcosctl/${version}` },
     to: {
       version: targetVersion,
       folder: isLink
-        ? `${dirname(realFolder).replace(/\/$/, '')}/${getReleaseFolderName(targetVersion)}`
+        ? `${dirname(realHome).replace(/\/$/, '')}/${getReleaseFolderName(targetVersion)}`
         : `${home}/.dcosctl/${targetVersion}`,
     },
   })
   if (parsedSwitch.success) return parsedSwitch.data
-  throw refuse(`the path ${isLink ? realFolder : home} has unusual characters`)
+  throw refuse(`the path ${isLink ? realHome : home} has unusual characters`)
 }
 
 /** Returns the parts of a backup for another plan, without their stage's prefix, which they get again. */

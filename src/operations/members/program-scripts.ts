@@ -32,8 +32,8 @@ const withPrograms = (script: string, { home, isLink, from, to }: ProgramSwitch,
     ...more,
   })
 
-const getCheckVariables = (programSwitch: ProgramSwitch, keptPaths: readonly string[]): ScriptVariables => ({
-  kept: keptPaths.join('\n'),
+const getCheckVariables = (programSwitch: ProgramSwitch, dataAndConfigPaths: readonly string[]): ScriptVariables => ({
+  kept: dataAndConfigPaths.join('\n'),
   checkMovesScript: withPrograms(ownerScripts.checkMoves, programSwitch),
 })
 
@@ -49,7 +49,7 @@ export const buildCheckProgramsScript = (programSwitch: ProgramSwitch, keptPaths
 
 export interface UnpackOptions {
   /** Its path on the member. */
-  readonly archive: string
+  readonly archivePath: string
   readonly sha512: string
   readonly isRehearsal?: boolean
   readonly removesArchive?: boolean
@@ -58,12 +58,12 @@ export interface UnpackOptions {
 export const buildUnpackScript = (
   programSwitch: ProgramSwitch,
   keptPaths: readonly string[],
-  { archive, sha512, isRehearsal = false, removesArchive = false }: UnpackOptions,
+  { archivePath, sha512, isRehearsal = false, removesArchive = false }: UnpackOptions,
 ): string =>
   withPrograms(unpackScript, programSwitch, {
     ...getCheckVariables(programSwitch, keptPaths),
     unpackScript: withPrograms(isRehearsal ? ownerScripts.rehearseUnpack : ownerScripts.unpack, programSwitch),
-    archive,
+    archive: archivePath,
     sha512,
     isRehearsal: String(isRehearsal),
     removesArchive: String(removesArchive),

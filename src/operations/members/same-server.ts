@@ -52,12 +52,12 @@ export const sameServerCheck: GateCheck<'same-server'> = async ({ node, onlyRepo
   const newTraits = await readServerTraits(ctx, node)
   const differences = newTraits ? listTraitDifferences(oldTraits, newTraits) : ['it does not run']
   // What the operator has accepted on one member holds for the others.
-  const acceptedDiffs = (info?.listOverridden?.() ?? []).flatMap(({ check, affected = [] }) =>
-    check.ask === 'same-server' ? affected : [],
+  const acceptedDiffs = (info?.listOverridden?.() ?? []).flatMap(({ check, affectedIds = [] }) =>
+    check.ask === 'same-server' ? affectedIds : [],
   )
-  const saw = differences.join('; ') || 'nothing has changed'
-  if (onlyReports && differences.length > 0) return { well: true, saw, wanted, warning: saw }
-  if (differences.every(difference => acceptedDiffs.includes(difference))) return { well: true, saw, wanted }
-  const remedy = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw, wanted, remedy, affected: differences }
+  const observed = differences.join('; ') || 'nothing has changed'
+  if (onlyReports && differences.length > 0) return { well: true, saw: observed, wanted, warning: observed }
+  if (differences.every(difference => acceptedDiffs.includes(difference))) return { well: true, saw: observed, wanted }
+  const suggestion = suggest`repair that and restart ${node} by hand, or accept it for all members:  ${gateOverrideCommandTemplate}`
+  return { well: false, saw: observed, wanted, remedy: suggestion, affected: differences }
 }

@@ -18,7 +18,7 @@ const editAsOwnerScript = readScript(import.meta, 'scripts/as-owner/edit-setting
 export interface ServerToRestart {
   readonly unit: string
   readonly config: string
-  readonly port: number
+  readonly clientPort: number
   readonly user: string
 }
 
@@ -26,10 +26,10 @@ export interface ServerToRestart {
 const errorPattern = 'Error|Exception|Permission denied'
 
 /** Returns the variables of scripts/server.sh. */
-export const getServerVariables = ({ unit, config, port, user }: ServerToRestart): ScriptVariables => ({
+export const getServerVariables = ({ unit, config, clientPort, user }: ServerToRestart): ScriptVariables => ({
   unit,
   config,
-  port,
+  port: clientPort,
   errorPattern,
   outFileScript: wrapScriptAsUser({ user }, withVariables(printOutFileScript, { errorPattern })),
 })
@@ -64,14 +64,14 @@ export interface LogbackOptions {
 
 /** Without them, logback prints every DEBUG line. The sizes are those of Apache's own file. */
 function buildLogbackSettings({ file }: LogbackOptions): string {
-  const rollingXml = `
+  const rollingPolicyXml = `
     <file>${file}</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">
       <fileNamePattern>${file}.%i</fileNamePattern><maxIndex>20</maxIndex>
     </rollingPolicy>
     <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy"><maxFileSize>256MB</maxFileSize></triggeringPolicy>`
   return `<configuration>
-  <appender name="out" class="ch.qos.logback.core.${file ? 'rolling.RollingFileAppender' : 'ConsoleAppender'}">${file ? rollingXml : ''}
+  <appender name="out" class="ch.qos.logback.core.${file ? 'rolling.RollingFileAppender' : 'ConsoleAppender'}">${file ? rollingPolicyXml : ''}
     <encoder><pattern>%d{ISO8601} %level [%thread] %logger{0} - %msg%n</pattern></encoder>
   </appender>
   <root level="INFO"><appender-ref ref="out"/></root>
@@ -80,15 +80,15 @@ function buildLogbackSettings({ file }: LogbackOptions): string {
 
 /** Edits zoo.cfg as the user who can write to its folder. `check` only fails if that is not possible. */
 export const buildEditSettingsScript = (
-  config: string,
-  mode: 'add' | 'remove' | 'set' | 'check',
+  zooCfgPath: string,
+  editMode: 'add' | 'remove' | 'set' | 'check',
   settingLines: readonly string[],
   logbackOptions: LogbackOptions | false = false,
 ): string =>
   withVariables(editSettingsScript, {
-    config,
+    config: zooCfgPath,
     editScript: withVariables(editAsOwnerScript, {
-      how: mode,
+      how: editMode,
       lines: settingLines.join('\n'),
       logback: logbackOptions ? buildLogbackSettings(logbackOptions) : '',
     }),
@@ -103,23 +103,23 @@ export const buildConfigureScript = (server: ServerToRestart, editScript: string
   withVariables(configureScript, { ...getServerVariables(server), editScript })
 
 /** @param isSwitched true if zoo.cfg names the new folders already */
-export const buildDataFilesScript = ({ from, to }: DataMove, isSwitched: boolean): string =>
+export const buildDataFilesScript = ({ from, to }: DataMove, usesNewFolders: boolean): string =>
   withVariables(dataFilesScript, {
     oldData: from.dataDir,
     oldLog: from.dataLogDir,
     newData: to.dataDir,
     newLog: to.dataLogDir,
-    isSwitched: String(isSwitched),
+    isSwitched: String(usesNewFolders),
   })
 
 export const buildMoveDataScript = (
   server: ServerToRestart,
   editScript: string,
-  move: DataMove,
-  isSwitched: boolean,
+  dataMove: DataMove,
+  usesNewFolders: boolean,
 ): string =>
   withVariables(moveDataScript, {
     ...{ ...getServerVariables(server), user: server.user, editScript },
-    ...{ oldData: move.from.dataDir, newData: move.to.dataDir, newLog: move.to.dataLogDir },
-    filesScript: buildDataFilesScript(move, isSwitched),
+    ...{ oldData: dataMove.from.dataDir, newData: dataMove.to.dataDir, newLog: dataMove.to.dataLogDir },
+    filesScript: buildDataFilesScript(dataMove, usesNewFolders),
   })

@@ -46,13 +46,13 @@ export async function readServerTraits(ctx: ClusterContext, node: NodeName): Pro
     Number(getZookeeperProperty(setup, 'observerMasterPort')),
   ]
   const { clientPort } = getEnsembleMember(ctx, node)
-  const ports = parseListeningSockets(output)
+  const listeningPorts = parseListeningSockets(output)
     .filter(({ isOwn, mayBeRandom, port }) => isOwn && (!mayBeRandom || port === clientPort) && !byRole.includes(port))
     .map(({ port }) => port)
   const writtenPaths = [...output.matchAll(/^writes (.*)$/gm)].map(([, writtenPath = '']) => writtenPath)
   return {
     options: listJvmOptions(process),
-    ports: [...new Set(ports)],
+    ports: [...new Set(listeningPorts)],
     logins: (await offersDigestMd5(ctx, node, setup)) ? ['DIGEST-MD5'] : [],
     logFiles: writtenPaths.filter(path => !/\/version-2\/|\/hsperfdata_|^\/tmp\/| \(deleted\)$/.test(path)),
     dependents: Object.fromEntries(
@@ -82,8 +82,8 @@ const optionsOfScripts =
   /^-(Dzookeeper\.(log\.(dir|file|threshold)|root\.logger)=|XX:\+HeapDumpOnOutOfMemoryError$|XX:OnOutOfMemoryError=kill|Xmx1000m$|cp$|classpath$|-class-path$)/
 
 /** Returns the options with a fingerprint in place of a value that may be secret. */
-export const listJvmOptions = ({ command, environment }: Pick<ZookeeperProcess, 'command' | 'environment'>): string[] =>
-  [...command.slice(1), ...Object.values(environment).flatMap(variableValue => variableValue?.split(/\s+/) ?? [])]
+export const listJvmOptions = ({ argv, environment }: Pick<ZookeeperProcess, 'argv' | 'environment'>): string[] =>
+  [...argv.slice(1), ...Object.values(environment).flatMap(variableValue => variableValue?.split(/\s+/) ?? [])]
     .filter(argument => /^[-@]/.test(argument) && !optionsOfScripts.test(argument))
     .map(word =>
       /pass|pwd|secret|digest|token|key=|credential|:\/\/.*@/i.test(word) ? word.replace(/=(.*)/s, hideValue) : word,
@@ -92,10 +92,10 @@ export const listJvmOptions = ({ command, environment }: Pick<ZookeeperProcess, 
 const hideValue = (value: string): string => `=***${createHash('sha256').update(value).digest('hex').slice(0, 3)}`
 
 /** A path may name the installation's version. The name of a log may also hold a pid or a date. */
-const withoutVersions = (text: string): string =>
-  text.replaceAll(/(apache-)?zookeeper-\d+\.\d+\.\d+(-bin)?/g, 'zookeeper')
-const withoutNumbers = (text: string): string =>
-  withoutVersions(text)
+const withoutVersions = (optionOrPath: string): string =>
+  optionOrPath.replaceAll(/(apache-)?zookeeper-\d+\.\d+\.\d+(-bin)?/g, 'zookeeper')
+const withoutNumbers = (logPath: string): string =>
+  withoutVersions(logPath)
     .replaceAll(/[.-]?\d+/g, '')
     .replace(/\.current$/, '')
 

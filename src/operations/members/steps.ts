@@ -50,7 +50,7 @@ const makeOwnFolderScript = readScript(import.meta, 'scripts/make-own-folder.sh'
 export function getServer(ctx: ClusterContext, node: NodeName): ServerToRestart {
   const { unit, port } = getZookeeperServerSettings(ctx, node)
   const { config, runAs: user } = getEnsembleMember(ctx, node)
-  return { unit, port, user, config: ctx.setupAtLogin?.get(node)?.config ?? config }
+  return { unit, clientPort: port, user, config: ctx.setupAtLogin?.get(node)?.config ?? config }
 }
 
 /** Runs a script that stops the server, and notes first how it ran. */
@@ -117,11 +117,11 @@ export async function sendCommandSecrets(
 ): Promise<(outputLine: string) => string> {
   const secrets = await readInstallSecrets(ctx.file)
   if (!(await hasScriptStarted(ctx, node, stepContext))) {
-    const exports = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
-    await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exports), { runAs: 'root', mode: 0o600 })
+    const exportLines = secrets.map(({ name, value }) => `export ${name}=${shellQuote(value)}\n`).join('')
+    await (await ctx.hosts.host(node)).put(installSecretsFile, Buffer.from(exportLines), { runAs: 'root', mode: 0o600 })
   }
   const secretLines = secrets.flatMap(({ value }) => value.split(/\r?\n/)).filter(line => line.trim() !== '')
-  return outputLine => secretLines.reduce((text, secret) => text.replaceAll(secret, '***'), outputLine)
+  return outputLine => secretLines.reduce((maskedLine, secret) => maskedLine.replaceAll(secret, '***'), outputLine)
 }
 
 /** A server that takes longer is left to the gate. */
@@ -158,14 +158,14 @@ export const runInstallCommandHandler: ActionHandler<'run-install-command'> = {
 export async function uploadToOwnFolder(
   ctx: ClusterContext,
   node: NodeName,
-  path: string,
+  remotePath: string,
   content: Readable,
   { signal }: StepContext,
 ): Promise<void> {
-  const host = () => ctx.hosts.host(node)
+  const getHost = () => ctx.hosts.host(node)
   const runOptions = { runAs: 'root', variables: { base: dcosctlDataDirOnNode }, timeoutMs: 30_000 } as const
-  await runScriptOrThrow(await host(), 'making its folder', makeOwnFolderScript, runOptions)
-  await uploadInChunks([{ host, runAs: 'root', path }], content, signal)
+  await runScriptOrThrow(await getHost(), 'making its folder', makeOwnFolderScript, runOptions)
+  await uploadInChunks([{ host: getHost, runAs: 'root', path: remotePath }], content, signal)
 }
 
 /** Brings the archive to root's own folder, and unpacks it from there. */
@@ -180,7 +180,7 @@ async function unpackArchive(
     const archiveBytes = await loadArchive(ctx, archive, programs.to.version)
     await uploadToOwnFolder(ctx, node, archivePath, Readable.from([archiveBytes]), stepContext)
   }
-  const unpackOptions = { archive: archivePath, sha512: archive.sha512, isRehearsal, removesArchive: true }
+  const unpackOptions = { archivePath, sha512: archive.sha512, isRehearsal, removesArchive: true }
   const script = buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions)
   return (await runNodeScriptOrThrow(ctx, { node, script, label: 'unpacking' }, stepContext)).at(-1) ?? ''
 }

@@ -34,9 +34,9 @@ export function parseUpgradeRequest(
   if (to === undefined) throw usageError('Say which version of ZooKeeper to install, and how.', ...ways)
   if (!zookeeperVersionSchema.safeParse(to).success) throw usageError(`--to takes a version such as 3.9.5, not ${to}.`)
   if (archive !== undefined) return { to, archive: { source: parseSource(archive), sha512: parseDigest(sha512 ?? '') } }
-  const command = installCommand ?? clusterFile.upgrade.installCommand
-  if (command === undefined) throw usageError(`Say how ${to} is installed.`, ...ways)
-  return { to, ...parseInstallCommand(clusterFile, command) }
+  const commandLine = installCommand ?? clusterFile.upgrade.installCommand
+  if (commandLine === undefined) throw usageError(`Say how ${to} is installed.`, ...ways)
+  return { to, ...parseInstallCommand(clusterFile, commandLine) }
 }
 
 /** @throws DcosctlError USAGE */
@@ -51,22 +51,22 @@ export function parseInstallCommand(clusterFile: ClusterFile, command: string): 
   return { command, timeLimit: Math.max(1, Math.ceil(durationToSeconds(clusterFile.patience.install))) }
 }
 
-function parseSource(source: string): string {
-  if (!/^\w+:\/\//.test(source)) return resolve(source)
-  if (/^\w+:\/\/[^/]*@|\?/.test(source))
+function parseSource(location: string): string {
+  if (!/^\w+:\/\//.test(location)) return resolve(location)
+  if (/^\w+:\/\/[^/]*@|\?/.test(location))
     throw usageError(
       'The URL of the archive has a login or a query. Plan and journal would keep it.',
       suggest`name the login in the cluster file:  upgrade: { archiveServer: { url: URL, login: { env: LOGIN } } }`,
       'or download the archive, and name the file',
     )
-  if (isWebUrl(source) && webUrlSchema.safeParse(source).success && URL.canParse(source)) return source
-  throw usageError(`${source} is not an http or https URL.`)
+  if (isWebUrl(location) && webUrlSchema.safeParse(location).success && URL.canParse(location)) return location
+  throw usageError(`${location} is not an http or https URL.`)
 }
 
 /** Also takes the whole line of a .sha512 file. */
-function parseDigest(text: string): string {
-  const [digest = ''] = text.trim().toLowerCase().split(/\s/)
-  if (sha512Schema.safeParse(digest).success) return digest
+function parseDigest(sha512Text: string): string {
+  const [sha512Hex = ''] = sha512Text.trim().toLowerCase().split(/\s/)
+  if (sha512Schema.safeParse(sha512Hex).success) return sha512Hex
   throw usageError('--sha512 takes 128 hexadecimal digits.', "take them from the release's .sha512 file")
 }
 

@@ -31,8 +31,8 @@ export function checkVersionStep(from: string, to: string, acceptRisk: RiskAccep
       `${to} is older than ${from}.`,
       suggest`to undo an upgrade from an archive:  dcosctl run rollback`,
     )
-  const bug = describeNewDataLossBug(from, to)
-  const accepted = bug ? [acceptRisk(knownBugRisk, `ZooKeeper ${bug}.`)] : []
+  const dataLossBugText = describeNewDataLossBug(from, to)
+  const accepted = dataLossBugText ? [acceptRisk(knownBugRisk, `ZooKeeper ${dataLossBugText}.`)] : []
   if (isDocumented(from, to)) return accepted
   const viaVersions: string[] = []
   for (let nextVersion: string | undefined = from; nextVersion && !isDocumented(nextVersion, to); ) {
@@ -51,7 +51,7 @@ export interface ServerFacts {
   readonly version: string
   /** Returns a setting of zoo.cfg, or else its system property. */
   getSetting(settingName: string): string | undefined
-  readonly portsOfOthers: readonly number[]
+  readonly portsOfOtherPrograms: readonly number[]
   readonly hasSnapshot: boolean
   /** Also true if its JAAS file can't be read. */
   readonly mayUseDigestMd5: boolean
@@ -62,7 +62,7 @@ export interface ServerFacts {
 
 export interface VersionStepNeeds {
   /** Lines to add to zoo.cfg. None overrides what the operator has set. */
-  readonly lines: readonly string[]
+  readonly settingLines: readonly string[]
   /** What only the operator can change. */
   readonly problems: readonly string[]
   /** Problems with the scripts and files of Apache's archive. An install command may bring others. */
@@ -76,47 +76,47 @@ const wordsOf34 = 'conf,cons,crst,dump,envi,gtmk,isro,mntr,ruok,srst,srvr,stat,s
 
 export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): VersionStepNeeds {
   const { getSetting, foldersWithoutLogback } = serverFacts
-  const reaches = (threshold: string) => isOlder(serverFacts.version, threshold) && !isOlder(to, threshold)
+  const crosses = (version: string) => isOlder(serverFacts.version, version) && !isOlder(to, version)
   const isUnset = (settingName: string) => getSetting(settingName) === undefined
   const isOn = (settingName: string) => getSetting(settingName)?.toLowerCase() === 'true'
 
-  const isAdminPortTaken = !isOlder(to, '3.5.0') && serverFacts.portsOfOthers.includes(8080)
+  const isAdminPortTaken = !isOlder(to, '3.5.0') && serverFacts.portsOfOtherPrograms.includes(8080)
   const isAdminUnset = isUnset('admin.enableServer') && isUnset('admin.serverPort')
-  const losesDigestMd5 = serverFacts.mayUseDigestMd5 && ['3.8.5', '3.9.4', '3.9.6'].some(reaches)
-  const losesHostCheck = isOn('sslQuorum') && reaches('3.9.0')
+  const losesDigestMd5 = serverFacts.mayUseDigestMd5 && ['3.8.5', '3.9.4', '3.9.6'].some(crosses)
+  const losesHostnameCheck = isOn('sslQuorum') && crosses('3.9.0')
 
   const settingRules: readonly (readonly [isNeeded: boolean, line: string, why: string])[] = [
     [
       // An abandoned run may have set it, and then this one removes it.
-      reaches('3.5.0') && (!serverFacts.hasSnapshot || isOn('snapshot.trust.empty')),
+      crosses('3.5.0') && (!serverFacts.hasSnapshot || isOn('snapshot.trust.empty')),
       trustEmptySnapshotLine,
       `${to} does not start from logs without a snapshot; it is removed once there is one`,
     ],
     [
-      reaches('3.5.3') && isUnset('4lw.commands.whitelist'),
+      crosses('3.5.3') && isUnset('4lw.commands.whitelist'),
       `4lw.commands.whitelist=${wordsOf34}`,
       `${to} would no longer answer your monitoring`,
     ],
     [
-      isAdminUnset && (reaches('3.5.0') || isAdminPortTaken),
+      isAdminUnset && (crosses('3.5.0') || isAdminPortTaken),
       'admin.enableServer=false',
       isAdminPortTaken ? 'another program has port 8080' : `${to} would open an HTTP server on port 8080`,
     ],
     [
-      isUnset('fips-mode') && !isOlder(to, '3.9.0') && (losesDigestMd5 || losesHostCheck),
+      isUnset('fips-mode') && !isOlder(to, '3.9.0') && (losesDigestMd5 || losesHostnameCheck),
       'fips-mode=false',
       losesDigestMd5 ? `${to} would end logins with DIGEST-MD5` : `${to} would not check the others' host names`,
     ],
   ]
   const neededSettings = settingRules.filter(([isNeeded]) => isNeeded)
   return {
-    lines: neededSettings.map(([, settingLine]) => settingLine),
+    settingLines: neededSettings.map(([, settingLine]) => settingLine),
     problems: omitFalse(
       losesDigestMd5 && isOn('fips-mode') && `with fips-mode=true, ${to} does not use DIGEST-MD5; set it to false`,
-      reaches('3.6.0') && isOn('multiAddress.enabled') && 'multiAddress.enabled splits the ensemble; set it afterwards',
+      crosses('3.6.0') && isOn('multiAddress.enabled') && 'multiAddress.enabled splits the ensemble; set it afterwards',
     ),
     archiveProblems: omitFalse(
-      reaches('3.8.0') &&
+      crosses('3.8.0') &&
         foldersWithoutLogback !== undefined &&
         `${to} would find no logback.xml, and log every request; ${
           foldersWithoutLogback[0] === undefined
@@ -126,30 +126,30 @@ export function findVersionStepNeeds(serverFacts: ServerFacts, to: string): Vers
     ),
     notes: omitFalse(
       ...neededSettings.map(([, settingLine, reason]) => `${settingLine.split('=')[0]} is set, because ${reason}.`),
-      reaches('3.5.0') &&
+      crosses('3.5.0') &&
         !serverFacts.hasHeapLimit &&
         `The zkServer.sh of ${to} limits the heap to 1000 MB. For more, set ZK_SERVER_HEAP in zookeeper-env.sh first.`,
-      reaches('3.8.0') && `${to} reads logback.xml, and ignores log4j.properties.`,
-      (reaches('3.8.6') || reaches('3.9.5')) &&
+      crosses('3.8.0') && `${to} reads logback.xml, and ignores log4j.properties.`,
+      (crosses('3.8.6') || crosses('3.9.5')) &&
         !isUnset('secureClientPort') &&
         `Java clients with the library of ${to} don't look up a server in reverse DNS: its certificate must have the name that they use.`,
-      reaches('3.10.0') &&
+      crosses('3.10.0') &&
         isOn('sslQuorum') &&
         `${to} does not look up the other members in reverse DNS: their certificates must have the names in zoo.cfg.`,
     ),
-    needsLogback: reaches('3.8.0'),
+    needsLogback: crosses('3.8.0'),
   }
 }
 
 /** Says until when `from` can read what `to` has written. */
-export function describeRollbackLimit(from: string, to: string): string {
-  if (isOlder(from, '3.5.0') && !isOlder(to, '3.5.0'))
-    return `until a client uses what ${from} can't replay: containers, TTL znodes, reconfig, or a create that returns a stat. That can happen as soon as ${to} leads`
+export function describeRollbackLimit(oldVersion: string, newVersion: string): string {
+  if (isOlder(oldVersion, '3.5.0') && !isOlder(newVersion, '3.5.0'))
+    return `until a client uses what ${oldVersion} can't replay: containers, TTL znodes, reconfig, or a create that returns a stat. That can happen as soon as ${newVersion} leads`
   const limitClauses = omitFalse(
-    isOlder(from, '3.6.0') && !isOlder(to, '3.6.0') && 'you turn on snapshot.compression.method',
-    !knowsCreate2InMulti(from) &&
-      knowsCreate2InMulti(to) &&
-      `a client's multi has a create that returns a stat, which can happen as long as ${to} leads`,
+    isOlder(oldVersion, '3.6.0') && !isOlder(newVersion, '3.6.0') && 'you turn on snapshot.compression.method',
+    !knowsCreate2InMulti(oldVersion) &&
+      knowsCreate2InMulti(newVersion) &&
+      `a client's multi has a create that returns a stat, which can happen as long as ${newVersion} leads`,
   )
   return limitClauses.length > 0 ? `until ${limitClauses.join(', or ')}` : 'as long as you keep the old programs'
 }

@@ -30,8 +30,8 @@ export async function resolveNodeSelection(
   const nodeByAlias = indexConfiguredNodes(ctx)
   const unknownNames = names.filter(name => !nodeByAlias.has(name))
   for (const name of unknownNames) kindAdapter.assertDiscoverable(ctx, name)
-  const foundAgents = agents || unknownNames.length > 0 ? await discoverAgents(ctx) : []
-  for (const { name, address } of foundAgents) nodeByAlias.set(name, name).set(address, name)
+  const discoveredAgents = agents || unknownNames.length > 0 ? await discoverAgents(ctx) : []
+  for (const { name, address } of discoveredAgents) nodeByAlias.set(name, name).set(address, name)
   const namedNodes = names.map(name => {
     const node = nodeByAlias.get(name)
     if (node !== undefined) return node
@@ -45,7 +45,7 @@ export async function resolveNodeSelection(
   const selectedNodes = [
     ...namedNodes,
     ...(masters ? listMasterNames(ctx) : []),
-    ...(agents ? foundAgents.map(({ name }) => name) : []),
+    ...(agents ? discoveredAgents.map(({ name }) => name) : []),
   ]
   return [...new Set(selectedNodes)]
 }

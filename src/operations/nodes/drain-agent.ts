@@ -13,18 +13,18 @@ import type { AgentStatus } from '../../plan/facts/agent-status.ts'
 type Change = ActionOf<'drain-agent' | 'deactivate-agent' | 'activate-agent'>
 
 export const drainAgentHandler = createStateChangeHandler<ActionOf<'drain-agent'>>(
-  (mesos, { id, grace }) => drainMesosAgent(mesos, id, grace),
-  status => status === 'draining' || status === 'drained',
+  (mesosClient, { id, grace }) => drainMesosAgent(mesosClient, id, grace),
+  agentStatus => agentStatus === 'draining' || agentStatus === 'drained',
 )
 
 export const deactivateAgentHandler = createStateChangeHandler(
   (mesos, { id }) => deactivateMesosAgent(mesos, id),
-  status => status !== 'active' && status !== 'not active',
+  agentStatus => agentStatus !== 'active' && agentStatus !== 'not active',
 )
 
 export const activateAgentHandler = createStateChangeHandler(
   (mesos, { id }) => reactivateMesosAgent(mesos, id),
-  status => status === 'active' || status === 'not active',
+  agentStatus => agentStatus === 'active' || agentStatus === 'not active',
 )
 
 function createStateChangeHandler<A extends Change>(

@@ -45,7 +45,7 @@ export function assessDrainImpact(
     .flatMap(([name, groupTasks]): readonly DrainImpact[] => {
       const app = apps.find(({ id }) => id === name)
       const countInstances = (taskSubset: readonly MesosTask[]) =>
-        new Set(taskSubset.map(({ id }) => parseMarathonTaskId(id)?.instance ?? id)).size
+        new Set(taskSubset.map(({ id }) => parseMarathonTaskId(id)?.instanceId ?? id)).size
       const on = agents
         .map(({ name: node, id }) => ({ node, count: countInstances(groupTasks.filter(({ agent }) => agent === id)) }))
         .filter(placement => placement.count > 0)
@@ -92,9 +92,9 @@ const rankRisk = (impact: DrainImpact): number =>
 export function formatDrainImpact(impact: DrainImpact): string {
   const { name, kind, on, total, isBound, atLeast } = impact
   const affectedCount = on.reduce((sum, { count }) => sum + count, 0)
-  const noun = kind === 'framework' ? 'task' : 'instance'
+  const unitWord = kind === 'framework' ? 'task' : 'instance'
   const perNodeText = formatShortList(on.map(({ node, count }) => `${count} on ${node}`))
-  const countText = total === 1 ? `its only ${noun}` : `${affectedCount} of ${formatCount(total, noun)}`
+  const countText = total === 1 ? `its only ${unitWord}` : `${affectedCount} of ${formatCount(total, unitWord)}`
   const summary = `${name}: ${countText}${on.length > 1 ? ` (${perNodeText})` : ''}`
   if (isBound) return `${summary}. DOWN until you activate the agent: its data is there`
   if (countRemaining(impact) === 0) return `${summary}. DOWN until ${total === 1 ? 'it runs' : 'they run'} elsewhere`

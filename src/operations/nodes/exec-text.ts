@@ -13,10 +13,10 @@ export const prefixLinesWithNode = (node: string, output: string): string =>
         .join('')
 
 /** Summarizes the nodes where the command failed; undefined if there are none. */
-export function formatExecFailures(results: readonly NodeExecResult[]): string | undefined {
-  const failures = results.filter(hasExecFailed)
-  if (failures.length === 0) return undefined
-  return `Failed on ${failures.length} of ${results.length} nodes: ${formatShortList(failures.map(formatFailure), '; ')}.`
+export function formatExecFailures(execResults: readonly NodeExecResult[]): string | undefined {
+  const failedResults = execResults.filter(hasExecFailed)
+  if (failedResults.length === 0) return undefined
+  return `Failed on ${failedResults.length} of ${execResults.length} nodes: ${formatShortList(failedResults.map(formatFailure), '; ')}.`
 }
 
 function formatFailure(result: NodeExecResult): string {

@@ -30,7 +30,7 @@ export function createMergedJournalReader(
 ) {
   const cursorByNode = new Map(nodes.map(node => [node, buildJournalctlSinceFlag(since)]))
   const failingNodes = new Set<NodeName>()
-  let heldEntries: readonly NodeJournalEntry[] = []
+  let heldBackEntries: readonly NodeJournalEntry[] = []
 
   const readJournal = async (node: NodeName): Promise<Answer> => {
     try {
@@ -69,9 +69,9 @@ export function createMergedJournalReader(
       const batches = readResults.flatMap(readResult => ('error' in readResult ? [] : [readResult]))
       for (const { node, next } of batches) cursorByNode.set(node, next)
       const newEntries = batches.flatMap(({ node, entries }) => entries.map(entry => ({ ...entry, node })))
-      const cutoff = expectsMore ? Math.min(...batches.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
-      const readyEntries = [...heldEntries, ...newEntries.filter(({ time }) => time <= cutoff)]
-      heldEntries = newEntries.filter(({ time }) => time > cutoff)
+      const cutoffMicroseconds = expectsMore ? Math.min(...batches.map(({ upTo }) => upTo)) : Number.POSITIVE_INFINITY
+      const readyEntries = [...heldBackEntries, ...newEntries.filter(({ time }) => time <= cutoffMicroseconds)]
+      heldBackEntries = newEntries.filter(({ time }) => time > cutoffMicroseconds)
       listener.entries(readyEntries.toSorted((a, b) => a.time - b.time))
     },
   }

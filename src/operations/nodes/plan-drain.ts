@@ -46,35 +46,35 @@ export async function discoverDrainOptions(
   { names, grace, reason }: DrainFlags,
 ): Promise<DrainAgentsPlanOptions> {
   const graceSeconds = grace === undefined ? null : parseDurationFlag('grace', grace)
-  const { chosen, others } = await selectDrainableAgents(ctx, names)
-  const inactiveAgent = chosen.find(({ standing }) => standing === 'not active')
+  const { chosenAgents, otherAgents } = await selectDrainableAgents(ctx, names)
+  const inactiveAgent = chosenAgents.find(({ standing }) => standing === 'not active')
   if (inactiveAgent)
     throw refusedError(
       `${inactiveAgent.name} is not active, so Mesos can't end its tasks.`,
       suggestUnitRestart(inactiveAgent.name, 'agent'),
     )
-  const [tasks, { frameworkId, apps: baselineApps }, apps] = await Promise.all([
+  const [tasks, { frameworkId, apps: marathonApps }, apps] = await Promise.all([
     fetchMesosTasks(await getMesosLeaderClient(ctx)),
     discoverMarathon(ctx),
     fetchLiveApps(ctx),
   ])
-  const impacts = assessDrainImpact(chosen, { tasks, apps, marathon: frameworkId })
+  const impacts = assessDrainImpact(chosenAgents, { tasks, apps, marathon: frameworkId })
   const listMovingApps = (node: string) =>
     impacts.filter(({ on, isBound }) => !isBound && on.some(entry => entry.node === node)).map(({ name }) => name)
   return {
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
-    agents: chosen.map(({ name, address, id }) => ({
+    agents: chosenAgents.map(({ name, address, id }) => ({
       name,
       address,
       id,
-      apps: baselineApps.filter(app => listMovingApps(name).includes(app.id)),
+      apps: marathonApps.filter(app => listMovingApps(name).includes(app.id)),
       pods: apps.filter(app => app.kind === 'pod' && listMovingApps(name).includes(app.id)).map(pod => pod.id),
     })),
     frameworkId,
     endingTasks: impacts.map(formatDrainImpact),
-    hasOthers: others.some(({ standing }) => standing === 'active'),
-    grace: graceSeconds,
+    hasOthers: otherAgents.some(({ standing }) => standing === 'active'),
+    graceSeconds,
     reason: reason ?? null,
     timeouts: getGateTimeouts(ctx.file),
   }
@@ -85,22 +85,22 @@ export async function discoverDrainOptions(
  * @throws DcosctlError USAGE or REFUSED
  */
 export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly string[]): Promise<DcosPlan> {
-  const { chosen } = await selectDrainableAgents(ctx, agentNames)
-  const drainingAgent = chosen.find(({ standing }) => standing === 'draining')
+  const { chosenAgents } = await selectDrainableAgents(ctx, agentNames)
+  const drainingAgent = chosenAgents.find(({ standing }) => standing === 'draining')
   if (drainingAgent)
     throw refusedError(
       `${drainingAgent.name} is still draining, and Mesos can't cancel that. Activate it when its tasks have ended.`,
       suggest`see how far it is:  dcosctl node list`,
     )
   // Find agents that don't answer over SSH, because Mesos takes minutes to notice that a machine is off.
-  const unreachableNodes = await mapParallel(chosen, maxParallelNodes, async ({ name }) =>
+  const unreachableNodes = await mapParallel(chosenAgents, maxParallelNodes, async ({ name }) =>
     (await fetchNodeVersion(ctx, name)) === undefined ? [name] : [],
   )
   return buildActivateAgentsPlan({
-    silentAgents: unreachableNodes.flat(),
+    agentsWithoutSsh: unreachableNodes.flat(),
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
-    agents: chosen.map(({ name, id, standing }) => ({ name, id, standing })),
+    agents: chosenAgents.map(({ name, id, standing }) => ({ name, id, status: standing })),
     timeouts: getGateTimeouts(ctx.file),
   })
 }
@@ -109,8 +109,8 @@ export async function planNodeActivate(ctx: ClusterContext, agentNames: readonly
  * Returns the named agents, and all others.
  * @throws DcosctlError USAGE, or REFUSED for a master, an agent that Mesos does not list, or a Mesos that is too old
  */
-async function selectDrainableAgents(ctx: ClusterContext, names: readonly string[]) {
-  const selectedNodes = await resolveNodeSelection(ctx, { names })
+async function selectDrainableAgents(ctx: ClusterContext, agentNames: readonly string[]) {
+  const selectedNodes = await resolveNodeSelection(ctx, { names: agentNames })
   const masterNames = listMasterNames(ctx)
   const selectedMaster = selectedNodes.find(name => masterNames.includes(name))
   if (selectedMaster !== undefined)
@@ -126,13 +126,13 @@ async function selectDrainableAgents(ctx: ClusterContext, names: readonly string
   }
   const chosenAgents = listedAgents.filter(({ name }) => selectedNodes.includes(name))
   const leader = await findLeadingMaster(ctx)
-  const version = await fetchMesosVersion(createNodeServiceHttpClient(ctx, leader, 'mesos'))
-  const outdatedNode = [{ name: leader, version }, ...chosenAgents].find(node =>
+  const mesosVersion = await fetchMesosVersion(createNodeServiceHttpClient(ctx, leader, 'mesos'))
+  const outdatedNode = [{ name: leader, version: mesosVersion }, ...chosenAgents].find(node =>
     isOlderMesosVersion(node.version ?? minDrainMesosVersion, minDrainMesosVersion),
   )
   if (outdatedNode)
     throw refusedError(
       `${outdatedNode.name} runs Mesos ${outdatedNode.version}. To drain an agent, Mesos has to be ${minDrainMesosVersion} or newer, as in DC/OS 2.0.`,
     )
-  return { chosen: chosenAgents, others: listedAgents.filter(({ name }) => !selectedNodes.includes(name)) }
+  return { chosenAgents, otherAgents: listedAgents.filter(({ name }) => !selectedNodes.includes(name)) }
 }

@@ -47,12 +47,12 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
       `${id} can't be removed: this cluster runs Mesos ${mesosVersion}, and that needs ${minMarkGoneMesosVersion} or newer, as in DC/OS 1.11.`,
       'you can leave it: Mesos forgets unreachable agents after two weeks',
     )
-  const accepted = verdict.kind === 'unclear' ? [requireAcceptance(agent, verdict.why, flags)] : []
+  const acceptedRisks = verdict.kind === 'unclear' ? [requireAcceptance(agent, verdict.why, flags)] : []
   return buildForgetAgentPlan({
     cluster: ctx.file.cluster,
     masters: listMasterNames(ctx),
-    agent: { do: 'mark-agent-gone', id, host, mayReturn: accepted.length > 0 },
-    isAwaited: agent.isAwaited,
+    goneAction: { do: 'mark-agent-gone', id, host, mayReturn: acceptedRisks.length > 0 },
+    isAwaitedByMesos: agent.awaitsReregistration,
     notes: [
       `${agent.description}.`,
       verdict.kind === 'unclear'
@@ -60,32 +60,32 @@ export async function planForgetAgent(ctx: ClusterContext, id: string, flags: Fo
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
       wayBackNote("You can't undo this."),
     ],
-    accepted,
+    accepted: acceptedRisks,
     timing: getGateTimeouts(ctx.file).cluster,
   })
 }
 
 type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & {
   readonly description: string
-  readonly isAwaited: boolean
+  readonly awaitsReregistration: boolean
 }
 
 /** Finds an agent that Mesos lists as unreachable, or as registered but disconnected. */
 async function findAgent(
   ctx: ClusterContext,
-  id: string,
+  agentId: string,
   lostAgents: readonly UnreachableAgent[],
 ): Promise<AgentToForget | undefined> {
-  const unreachable = lostAgents.find(agent => agent.id === id)
-  if (unreachable) return { ...unreachable, description: describeUnreachableAgent(unreachable), isAwaited: false }
-  const listed = (await fetchAgents(ctx)).agents.find(agent => agent.id === id && agent.standing === 'not active')
+  const lostAgent = lostAgents.find(agent => agent.id === agentId)
+  if (lostAgent) return { ...lostAgent, description: describeUnreachableAgent(lostAgent), awaitsReregistration: false }
+  const listed = (await fetchAgents(ctx)).agents.find(agent => agent.id === agentId && agent.standing === 'not active')
   if (!listed || !isIpv4Address(listed.address)) return undefined
   const node = getAgentName(ctx, listed)
   return {
-    id,
+    id: agentId,
     host: { node, address: listed.address },
-    isAwaited: isAwaitingReregistration(listed),
-    description: `${node} (${sanitizeName(id)}) has lost its connection to Mesos`,
+    awaitsReregistration: isAwaitingReregistration(listed),
+    description: `${node} (${sanitizeName(agentId)}) has lost its connection to Mesos`,
   }
 }
 
@@ -108,13 +108,13 @@ function cannotForgetError(id: string, verdict: LostAgentVerdict, lost: readonly
  */
 function requireAcceptance(
   agent: AgentToForget,
-  explanation: string,
+  unclearReason: string,
   { accept, reason }: ForgetAgentFlags,
 ): AcceptedRisk {
   if (accept?.includes(mayReturn) && reason) return { what: mayReturn, by: whoami().user, reason }
   const hostNote = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
   throw refusedError(
-    `${agent.description}. It may still run tasks: ${explanation}${hostNote}. If it comes back after this, Mesos kills them.`,
+    `${agent.description}. It may still run tasks: ${unclearReason}${hostNote}. If it comes back after this, Mesos kills them.`,
     ...(hostNote ? [suggest`if your backups are encrypted, let dcosctl look there:  --age-identity FILE`] : []),
     suggest`if the machine is gone for good:  dcosctl agent forget ${agent.id} --accept ${mayReturn} --reason '…'`,
   ).withMissingFlags(toAcceptFlag(mayReturn))

@@ -55,38 +55,38 @@ export async function planNodeRestart(
 ): Promise<DcosPlan> {
   if (flags.service) return planRestartServiceOnNode(ctx, flags, flags.service, userName)
   const reason = getRestartReason(flags)
-  const chosenNodes = new Set(await resolveNodeSelection(ctx, flags))
+  const selectedNodes = new Set(await resolveNodeSelection(ctx, flags))
   const { file } = ctx
   const allMasters = listMasterNames(ctx)
-  const chosenMasters = allMasters.filter(name => chosenNodes.has(name))
+  const chosenMasters = allMasters.filter(name => selectedNodes.has(name))
   const acceptedRisks =
     chosenMasters.length > 0 && allMasters.length === 1 ? [requireOutageAcceptance({ ...flags, reason }, userName)] : []
-  const [leadsByNode, listedAgents, marathon] = await Promise.all([
+  const [ledServicesByNode, allAgents, marathonFacts] = await Promise.all([
     findLeadersByMaster(ctx),
     discoverAgents(ctx),
     discoverMarathon(ctx),
   ])
-  const agents = listedAgents.filter(({ name }) => chosenNodes.has(name))
-  const inactiveNodes = [...chosenNodes].filter(
+  const agents = allAgents.filter(({ name }) => selectedNodes.has(name))
+  const inactiveNodes = [...selectedNodes].filter(
     name => !chosenMasters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
   )
   await assertNoRejectedAgent(ctx, inactiveNodes)
-  assertAllRegistered(chosenNodes, [...chosenMasters, ...agents.map(({ name }) => name)])
-  const taskLoss = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, userName)
-  const mastersWithLeads = chosenMasters.map(name => ({ name, leads: leadsByNode.get(name) ?? [] }))
+  assertAllRegistered(selectedNodes, [...chosenMasters, ...agents.map(({ name }) => name)])
+  const taskLossPlan = await planTaskLoss(ctx, { stopped: agents, reinstalls: false }, { ...flags, reason }, userName)
+  const mastersWithLeads = chosenMasters.map(name => ({ name, leads: ledServicesByNode.get(name) ?? [] }))
   const plan = buildRollingDcosRestartPlan({
     cluster: file.cluster,
     allMasters,
     masters: await withVersions(ctx, mastersWithLeads),
     agents: await withVersions(ctx, agents),
-    otherAgents: listedAgents.filter(({ name }) => !chosenNodes.has(name)),
-    inMaintenance: flags.agents ? (await findAgentsInMaintenance(ctx)).map(({ node }) => node) : [],
-    marathon,
+    otherAgents: allAgents.filter(({ name }) => !selectedNodes.has(name)),
+    agentsInMaintenance: flags.agents ? (await findAgentsInMaintenance(ctx)).map(({ node }) => node) : [],
+    marathon: marathonFacts,
     reason,
-    limits: { ...file.upgrade.agents, soak: 0 },
+    agentLimits: { ...file.upgrade.agents, soak: 0 },
     timeouts: getGateTimeouts(file),
-    accepted: [...acceptedRisks, ...taskLoss.accepted],
-    tasks: taskLoss.tasks,
+    accepted: [...acceptedRisks, ...taskLossPlan.accepted],
+    tasks: taskLossPlan.tasks,
   })
   return addTimeEstimates(flags.agents ? await addSkippedAgentsNote(ctx, plan) : plan)
 }
@@ -102,8 +102,8 @@ async function assertNoRejectedAgent(ctx: ClusterContext, inactiveNodes: readonl
  * Refuses unregistered agents, because the id that they must come back with is unknown.
  * @throws DcosctlError REFUSED
  */
-export function assertAllRegistered(chosenNodes: ReadonlySet<NodeName>, foundNodes: readonly NodeName[]): void {
-  const missingNode = [...chosenNodes].find(name => !foundNodes.includes(name))
+export function assertAllRegistered(chosenNodes: ReadonlySet<NodeName>, registeredNodes: readonly NodeName[]): void {
+  const missingNode = [...chosenNodes].find(name => !registeredNodes.includes(name))
   if (missingNode === undefined) return
   throw refusedError(
     `${missingNode} is not registered with Mesos, so dcosctl can't check its return.`,

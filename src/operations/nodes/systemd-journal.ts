@@ -59,7 +59,7 @@ export const buildJournalctlSinceFlag = (secondsAgo: number): string => `--since
  */
 export async function readNodeJournal(host: Host, unit: string, from: string): Promise<SystemdJournalBatch> {
   const variables = { unit, prefix: dcosUnitPrefix, from, limit: maxJournalEntriesPerRead }
-  const options = { variables, timeoutMs: readTimeoutMs, maxBytes }
+  const options = { variables, timeoutMs: readTimeoutMs, maxOutputBytes: maxBytes }
   const output = await runScriptOrThrow(host, 'reading the journal', readJournalScript, { runAs: 'root', ...options })
   const [nodeTime = '', ...lines] = output.trimEnd().split('\n', maxJournalEntriesPerRead + 1)
   const entries = lines.filter(line => line.startsWith('{')).map(line => entrySchema.parse(JSON.parse(line)))

@@ -27,15 +27,15 @@ export async function trustNodeHostKey(
   fingerprintText: string | undefined,
 ): Promise<TrustNodeResult> {
   const [node = name] = name === bootstrapHostName ? [] : await resolveNodeSelection(ctx, { names: [name] })
-  const offered = await ctx.hosts.host(node).then(
+  const offeredKey = await ctx.hosts.host(node).then(
     () => undefined,
     (error: unknown) => {
-      const key = getUntrustedHostKey(node, error)
-      if (key) return key
+      const untrustedKey = getUntrustedHostKey(node, error)
+      if (untrustedKey) return untrustedKey
       throw error
     },
   )
-  if (!offered) return { node, saved: null }
+  if (!offeredKey) return { node, saved: null }
   const instructions = suggest`this on the console of ${node}, or ask whoever installed it:  ${showHostKeysCommand}`
   if (fingerprintText === undefined && !process.stdin.isTTY)
     throw refusedError(
@@ -43,25 +43,25 @@ export async function trustNodeHostKey(
       prefixSuggestion('to see its fingerprints, run ', instructions),
       suggest`then add:  --fingerprint SHA256:…`,
     )
-  const known =
+  const expectedFingerprints =
     fingerprintText ??
     (await promptUser(
       [
         ...wrapWithoutBreakingCommand(prefixSuggestion('Run ', instructions)),
-        `Paste its ${formatKeyType(offered.key)} fingerprint: `,
+        `Paste its ${formatKeyType(offeredKey.key)} fingerprint: `,
       ].join('\n'),
     ))
-  if (!known?.split(/\s+/).includes(sshKeyFingerprint(offered.key)))
+  if (!expectedFingerprints?.split(/\s+/).includes(sshKeyFingerprint(offeredKey.key)))
     throw refusedError(
-      `That is not the ${formatKeyType(offered.key)} key of the machine that answers as ${node}.`,
-      `if you copied it right, find out which machine has the address ${offered.host}`,
+      `That is not the ${formatKeyType(offeredKey.key)} key of the machine that answers as ${node}.`,
+      `if you copied it right, find out which machine has the address ${offeredKey.host}`,
     )
-  await replaceHostKey(offered)
-  return { node, saved: { fingerprint: sshKeyFingerprint(offered.key), file: offered.file } }
+  await replaceHostKey(offeredKey)
+  return { node, saved: { fingerprint: sshKeyFingerprint(offeredKey.key), file: offeredKey.file } }
 }
 
 /** Returns the key type as ssh-keygen prints it, such as `ED25519`. */
-const formatKeyType = (key: Buffer): string =>
-  getSshKeyType(key.toString('base64'))
+const formatKeyType = (publicKey: Buffer): string =>
+  getSshKeyType(publicKey.toString('base64'))
     .replace(/^ssh-|-sha2.*/, '')
     .toUpperCase()

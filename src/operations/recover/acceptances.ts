@@ -23,7 +23,7 @@ export const newMasterListRisk = 'new-master-list'
 
 const clusterIdPrefix = 'cluster-id:'
 /** Take over masters that have this other cluster id. */
-export const getClusterIdRisk = (id: string): string => clusterIdPrefix + id
+export const getClusterIdRisk = (clusterId: string): string => clusterIdPrefix + clusterId
 
 export const recoveryRisks: readonly string[] = [
   emptyMachineAcceptFlagValue,

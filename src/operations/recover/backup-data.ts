@@ -70,24 +70,24 @@ export async function readBackupData(
   const zookeeperFiles = await openZookeeperArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain)
   const zxidBounds = { zxid: BigInt(content.exactAt), fuzzEnd: BigInt(content.fuzzEnd) }
   const tree = await readExactBackupState(zookeeperFiles, zxidBounds, source)
-  const data = await describeZookeeper(tree)
-  if (data.clusterId !== ctx.file.cluster.id)
+  const zookeeperDescription = await describeZookeeper(tree)
+  if (zookeeperDescription.clusterId !== ctx.file.cluster.id)
     throw refusedError(
-      `ZooKeeper in ${manifest.backup} has the cluster id ${data.clusterId ?? 'none'}, not ${ctx.file.cluster.id}: it had lost its data already.`,
+      `ZooKeeper in ${manifest.backup} has the cluster id ${zookeeperDescription.clusterId ?? 'none'}, not ${ctx.file.cluster.id}: it had lost its data already.`,
       suggest`choose an earlier backup:  dcosctl backup list`,
     )
   const bestLogCopy = await findBestLogCopy(ctx, manifest, { identity })
   const etcdSource = pinIfIntact('etcd')
-  const iam = pinIfIntact('iam-database')
+  const iamSource = pinIfIntact('iam-database')
   const mesosStateSource = pinIfIntact('mesos-state')
-  if (iam) await summarizeBackedUpIam(ctx, iam)
+  if (iamSource) await summarizeBackedUpIam(ctx, iamSource)
   const frameworks = mesosStateSource ? stateSchema.parse(await readBackupJson(ctx, mesosStateSource)).frameworks : []
   return {
-    zookeeper: { source, content, data },
+    zookeeper: { source, content, data: zookeeperDescription },
     applications: await collectApplicationZnodes(tree.state),
-    logs: { source: bestLogCopy.source, data: describeLogs(bestLogCopy.images) },
+    logs: { source: bestLogCopy.source, data: describeLogs(bestLogCopy.preparedLogs) },
     etcd: etcdSource && { source: etcdSource, data: describeEtcd(await readEtcdSource(ctx, etcdSource)) },
-    iam,
+    iam: iamSource,
     tasks: new Set(frameworks.flatMap(({ tasks }) => tasks.map(({ id }) => id))),
   }
 }

@@ -44,12 +44,12 @@ export async function requireNewCertificates(
       return { name, address, paths, missing }
     }),
   )
-  const lacking = masterFindings.filter(({ missing }) => missing.length > 0)
-  if (lacking.length > 0)
+  const mastersLackingCerts = masterFindings.filter(({ missing }) => missing.length > 0)
+  if (mastersLackingCerts.length > 0)
     throw refusedError(
       [
         'Certificates in the backup name the old addresses, so the masters would not trust each other.',
-        ...lacking.map(
+        ...mastersLackingCerts.map(
           ({ name, address, missing }) => `${name} needs new ones for ${address}: ${formatShortList(missing)}.`,
         ),
       ],

@@ -44,9 +44,9 @@ export async function checkBackupForRecovery(
   }
   const used = manifest.objects.filter(({ content }) => [...requiredKinds, ...optionalKinds].includes(content.kind))
   const damageFindings = await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, manifest, used)
-  const damaged = new Set(damageFindings.map(({ object }) => object))
+  const damagedObjectNames = new Set(damageFindings.map(({ object }) => object))
   const missingKind = requiredKinds.find(
-    requiredKind => !used.some(({ name, content }) => content.kind === requiredKind && !damaged.has(name)),
+    requiredKind => !used.some(({ name, content }) => content.kind === requiredKind && !damagedObjectNames.has(name)),
   )
   const damageText = `Backup ${backup} is damaged: ${damageFindings.map(formatDamagedObject).join(', ')}.`
   if (missingKind !== undefined || (damageFindings.length > 0 && !isAccepted(accepted, damagedBackupRisk))) {
@@ -59,7 +59,7 @@ export async function checkBackupForRecovery(
     )
   }
   return {
-    damaged,
+    damaged: damagedObjectNames,
     warnings: [
       ...(damageFindings.length > 0 ? [`${damageText} The recovery does without that.`] : []),
       ...(await checkBackupRestorable(ctx, restoreAttempt, manifest)),

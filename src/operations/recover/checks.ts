@@ -26,12 +26,12 @@ export const agentsReturnedCheck: GateCheck<'agents-returned'> = async ({ agents
     listed.filter(agent => !isAwaitingReregistration(agent) && agent.standing !== 'not active').map(({ id }) => id),
   )
   const missingNodes = agents.filter(({ id }) => !returnedIds.has(id)).map(({ node }) => node)
-  const wanted = `${formatCount(agents.length, 'agent')} with the old ids`
-  if (missingNodes[0] === undefined) return { well: true, saw: wanted, wanted }
+  const expectedText = `${formatCount(agents.length, 'agent')} with the old ids`
+  if (missingNodes[0] === undefined) return { well: true, saw: expectedText, wanted: expectedText }
   return {
     well: false,
     saw: `not back: ${formatShortList(missingNodes)}`,
-    wanted,
+    wanted: expectedText,
     remedy: suggestUnitRestart(missingNodes[0], 'agent'),
   }
 }
@@ -58,11 +58,11 @@ async function fetchKnownTaskIds(ctx: ClusterContext): Promise<ReadonlySet<strin
 export const marathonKnowsTasksCheck: GateCheck<'marathon-knows-tasks'> = async ({ frameworkId }, ctx) => {
   const [allTasks, known] = await Promise.all([getMesosLeaderClient(ctx).then(fetchMesosTasks), fetchKnownTaskIds(ctx)])
   const marathonTasks = allTasks.filter(({ framework, hasEnded }) => framework.id === frameworkId && !hasEnded)
-  const unknownIds = marathonTasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
-  const wanted = 'only tasks that the recovered data knows'
-  if (unknownIds.length === 0) return { well: true, saw: `it knows all ${marathonTasks.length}`, wanted }
-  const remedy = suggest`let Marathon start and end them:  ${gateOverrideCommandTemplate}`
-  return { well: false, saw: `it would end ${formatShortList(unknownIds)}`, wanted, remedy }
+  const unknownTaskIds = marathonTasks.filter(({ id }) => !known.has(id)).map(({ id }) => id)
+  const expected = 'only tasks that the recovered data knows'
+  if (unknownTaskIds.length === 0) return { well: true, saw: `it knows all ${marathonTasks.length}`, wanted: expected }
+  const suggestion = suggest`let Marathon start and end them:  ${gateOverrideCommandTemplate}`
+  return { well: false, saw: `it would end ${formatShortList(unknownTaskIds)}`, wanted: expected, remedy: suggestion }
 }
 
 export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ frameworkId, instances }, ctx) => {
@@ -72,7 +72,7 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
     getMesosLeaderClient(ctx).then(fetchFrameworks),
   ])
   const marathonFramework = frameworks.find(({ id }) => id === info.frameworkId)
-  const duplicates = frameworks.filter(
+  const otherMarathons = frameworks.filter(
     ({ id, name, state }) => name === marathonFramework?.name && id !== marathonFramework.id && state !== 'removed',
   )
   const runningCount = apps.reduce((sum, app) => sum + app.tasksRunning, 0)
@@ -84,7 +84,7 @@ export const marathonRecoveredCheck: GateCheck<'marathon-recovered'> = async ({ 
       info.frameworkId !== frameworkId &&
       `Marathon's framework id is ${info.frameworkId ?? 'none'}`,
     marathonFramework?.state !== 'registered' && 'Marathon has not registered with Mesos',
-    duplicates.length > 0 && `Mesos has another Marathon: ${formatShortList(duplicates.map(({ id }) => id))}`,
+    otherMarathons.length > 0 && `Mesos has another Marathon: ${formatShortList(otherMarathons.map(({ id }) => id))}`,
     runningCount < expectedCount && `${runningCount} of ${expectedCount} tasks run`,
   )
   const wanted = `one Marathon${frameworkId === null ? '' : `, framework ${frameworkId}`}, with ${formatCount(expectedCount, 'task')}`

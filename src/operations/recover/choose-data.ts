@@ -14,14 +14,14 @@ export type DataOnMaster<D extends Positioned> = { readonly node: NodeName } & (
 
 export type DataChoice<D extends Positioned> =
   | {
-      readonly from: 'survivors'
+      readonly origin: 'survivors'
       /** The masters whose data is at least as new as the backup's, the newest first. */
       readonly nodes: readonly [NodeName, ...NodeName[]]
       readonly data: D
       readonly unreadable: string | undefined
     }
   | {
-      readonly from: 'backup'
+      readonly origin: 'backup'
       /** Set if masters have data that may be newer, but can't be read. */
       readonly unreadable: string | undefined
     }
@@ -39,6 +39,6 @@ export function chooseData<D extends Positioned>(
   const [newest, ...others] = copies
     .flatMap(copy => ('data' in copy && copy.data.position >= (backupPosition ?? 0n) ? [copy] : []))
     .toSorted((a, b) => Number(b.data.position - a.data.position))
-  if (!newest) return { from: 'backup', unreadable }
-  return { from: 'survivors', nodes: [newest.node, ...others.map(({ node }) => node)], data: newest.data, unreadable }
+  if (!newest) return { origin: 'backup', unreadable }
+  return { origin: 'survivors', nodes: [newest.node, ...others.map(({ node }) => node)], data: newest.data, unreadable }
 }

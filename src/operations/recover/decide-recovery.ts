@@ -85,34 +85,34 @@ export function chooseDataSources(facts: RecoveryFacts): DataSources {
   }
   const versionMismatches = listMastersOfOtherVersion(facts).map(({ node, status }) => `${node} (${status.version})`)
   if (versionMismatches.length > 0 || (isAccepted(accepted, loseNewerDataRisk) && ownMasters.length > 0)) {
-    const description = omitFalse(
+    const riskDescription = omitFalse(
       versionMismatches.length > 0 &&
         `The backup is of DC/OS ${installation.version}, unlike ${formatFullList(versionMismatches)}, and data fits only the version that wrote it.`,
       `With the backup, everything since ${backup.startedAt} is lost.`,
     ).join(' ')
-    const backupChoice = { from: 'backup', unreadable: undefined } as const
+    const backupChoice = { origin: 'backup', unreadable: undefined } as const
     return {
       zookeeper: backupChoice,
       logs: backupChoice,
       etcd: backupChoice,
       goesBack: true,
-      risks: [{ name: loseNewerDataRisk, description }],
+      risks: [{ name: loseNewerDataRisk, description: riskDescription }],
     }
   }
   const labelByKind = { zookeeper: 'ZooKeeper', logs: 'Mesos', etcd: 'etcd' } as const
   const risks = (['zookeeper', 'logs', 'etcd'] as const).flatMap(dataKind => {
-    const { from, unreadable } = choiceByKind[dataKind]
+    const { origin, unreadable } = choiceByKind[dataKind]
     const description = `The data of ${labelByKind[dataKind]} may be newer than the backup's, but can't be used on ${unreadable}.`
-    return from === 'backup' && unreadable !== undefined ? [{ name: loseDamagedDataRisk, description }] : []
+    return origin === 'backup' && unreadable !== undefined ? [{ name: loseDamagedDataRisk, description }] : []
   })
   return { ...choiceByKind, goesBack: false, risks }
 }
 
 /** Returns the risk of replacing an IAM database that masters still have, but that does not answer. */
 export function findUsersRisk(facts: RecoveryFacts): readonly Risk[] {
-  const nodes = listOwnMasters(facts).flatMap(({ node, hasIamFiles }) => (hasIamFiles ? [node] : []))
-  const description = `The IAM database on ${formatFullList(nodes)} can be read only while CockroachDB runs on most masters. It is moved aside, and changes to users since ${facts.backup.startedAt} are lost.`
-  return nodes.length > 0 ? [{ name: loseNewerUsersRisk, description }] : []
+  const nodesWithIamFiles = listOwnMasters(facts).flatMap(({ node, hasIamFiles }) => (hasIamFiles ? [node] : []))
+  const description = `The IAM database on ${formatFullList(nodesWithIamFiles)} can be read only while CockroachDB runs on most masters. It is moved aside, and changes to users since ${facts.backup.startedAt} are lost.`
+  return nodesWithIamFiles.length > 0 ? [{ name: loseNewerUsersRisk, description }] : []
 }
 
 /** Returns the masters that lack this version, or these packages. */
@@ -132,7 +132,7 @@ export function chooseMasterFiles(
   facts: RecoveryFacts,
   dataSources: DataSources,
   recertifiedNodes: readonly NodeName[],
-): RecoveryOptions['files'] {
+): RecoveryOptions['restoreFileActions'] {
   const keepsOwnFiles = ({ clusterId, status, zookeeper }: SurveyedMaster) =>
     clusterId === facts.clusterId && status.version !== undefined && zookeeper !== undefined && !dataSources.goesBack
   const renamedNodes = facts.backedUpMasters.flatMap(({ node, files }) =>
@@ -148,44 +148,44 @@ export function chooseMasterFiles(
   )
   return facts.masters.flatMap(master => {
     const { node } = master
-    const saved = facts.backedUpMasters.find(savedMaster => savedMaster.node === node)
-    if (!saved && usesTls && master.clusterId !== facts.clusterId)
+    const backedUp = facts.backedUpMasters.find(savedMaster => savedMaster.node === node)
+    if (!backedUp && usesTls && master.clusterId !== facts.clusterId)
       throw refusedError(
         `Exhibitor uses TLS, and ${facts.backup.name} lacks the certificates of ${node}.`,
         suggest`choose a backup that has nodes/${node}.tar:  dcosctl backup list`,
       )
-    if (!saved || saved.files.length === 0) return []
+    if (!backedUp || backedUp.files.length === 0) return []
     const onlyMissing = keepsOwnFiles(master) || recertifiedNodes.includes(node)
-    return [{ do: 'restore-master-files', node, source: saved.source, ...(onlyMissing && { onlyMissing }) } as const]
+    return [{ do: 'restore-master-files', node, source: backedUp.source, ...(onlyMissing && { onlyMissing }) } as const]
   })
 }
 
-type DataSteps = Pick<RecoveryOptions, 'data' | 'saveActions' | 'startsEmpty' | 'zookeeperServes'>
+type DataSteps = Pick<RecoveryOptions, 'data' | 'saveActions' | 'startsEmpty' | 'zookeeperServesCheck'>
 
 /** @param keepsIam true if the IAM database still works, and so is newer than the backup's */
 export function buildDataSteps(
   facts: RecoveryFacts,
-  sources: DataSources,
+  dataSources: DataSources,
   keepsIam: boolean,
   appEdits?: ZnodeEdits,
 ): DataSteps {
   const { backup } = facts
   const masters = facts.masters.map(({ node }) => node)
-  const hasEtcd = sources.etcd.from === 'survivors' || backup.etcd !== undefined
-  const startsEmpty = [...(keepsIam ? [] : ['iam' as const]), ...(hasEtcd ? [] : ['etcd' as const])]
+  const hasEtcd = dataSources.etcd.origin === 'survivors' || backup.etcd !== undefined
+  const emptyDatabases = [...(keepsIam ? [] : ['iam' as const]), ...(hasEtcd ? [] : ['etcd' as const])]
   // A database forms a new cluster only while ZooKeeper lists no members of it (dcos/dcos register.py, etcd_discovery.py).
-  const leaveOut = startsEmpty.map(database => (database === 'iam' ? '/cockroach' : '/etcd'))
+  const excludedZnodePaths = emptyDatabases.map(database => (database === 'iam' ? '/cockroach' : '/etcd'))
   const { sample, memberLists } =
-    sources.zookeeper.from === 'survivors' ? sources.zookeeper.data : backup.zookeeper.data
+    dataSources.zookeeper.origin === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
   const isPathKept = (path: string, roots: readonly string[]) => !roots.some(root => `${path}/`.startsWith(`${root}/`))
-  const keptMemberLists = memberLists.filter(({ path }) => isPathKept(path, leaveOut))
+  const keptMemberLists = memberLists.filter(({ path }) => isPathKept(path, excludedZnodePaths))
   const edits = withCurrentMembers(appEdits, keptMemberLists, facts.addresses)
-  const marks = supportsContainerZnodes(backup.zookeeper.content.serverVersion) ? 'containers' : 'none'
+  const containerMarks = supportsContainerZnodes(backup.zookeeper.content.serverVersion) ? 'containers' : 'none'
   const buildSurvivorAction = (
     kind: RestoredDataKind,
     choice: DataChoice<SizedData>,
   ): ActionOf<'lay-survivor-data'> | undefined =>
-    choice.from === 'backup'
+    choice.origin === 'backup'
       ? undefined
       : {
           do: 'lay-survivor-data',
@@ -195,28 +195,28 @@ export function buildDataSteps(
           minPosition: formatHex(choice.data.position),
           image: sha256Hex(`${kind} of ${choice.nodes[0]} at ${choice.data.position}`),
           room: choice.data.roomKib,
-          ...(kind === 'zookeeper' && { marks, leaveOut, ...(edits && { edits }) }),
+          ...(kind === 'zookeeper' && { marks: containerMarks, leaveOut: excludedZnodePaths, ...(edits && { edits }) }),
         }
-  const zookeeper = buildSurvivorAction('zookeeper', sources.zookeeper)
-  const logs = buildSurvivorAction('replicated-log', sources.logs)
-  const etcd = buildSurvivorAction('etcd', sources.etcd)
+  const zookeeper = buildSurvivorAction('zookeeper', dataSources.zookeeper)
+  const logs = buildSurvivorAction('replicated-log', dataSources.logs)
+  const etcd = buildSurvivorAction('etcd', dataSources.etcd)
   const { source, content, data } = backup.zookeeper
   const positionHex = formatHex(data.position)
   return {
     data: {
-      zookeeper: zookeeper ?? {
+      zookeeperAction: zookeeper ?? {
         do: 'lay-zookeeper-image',
         masters,
         source,
         at: positionHex,
         fuzzEnd: content.fuzzEnd,
-        marks,
-        leaveOut,
+        marks: containerMarks,
+        leaveOut: excludedZnodePaths,
         room: data.roomKib,
         ...(edits && { edits }),
       },
-      logs: logs ?? { do: 'lay-log-image', masters, source: backup.logs.source, room: backup.logs.data.roomKib },
-      etcd:
+      mesosLogs: logs ?? { do: 'lay-log-image', masters, source: backup.logs.source, room: backup.logs.data.roomKib },
+      etcdAction:
         etcd ??
         (backup.etcd && { do: 'lay-etcd-image', masters, source: backup.etcd.source, room: backup.etcd.data.roomKib }),
     },
@@ -224,14 +224,14 @@ export function buildDataSteps(
       const kinds = [zookeeper, logs, etcd].flatMap(action => (action?.survivors.includes(node) ? [action.what] : []))
       return kinds.length > 0 ? [{ do: 'save-master-data', node, kinds } as const] : []
     }),
-    startsEmpty,
-    zookeeperServes: {
+    startsEmpty: emptyDatabases,
+    zookeeperServesCheck: {
       ask: 'restored-data-serves',
       what: 'zookeeper',
       masters,
       image: zookeeper?.image ?? `${source.sha256}@${positionHex}`,
       // The databases create their znodes again.
-      sample: sample.filter(({ path }) => isPathKept(path, [...leaveOut, ...(edits?.leaveOut ?? [])])),
+      sample: sample.filter(({ path }) => isPathKept(path, [...excludedZnodePaths, ...(edits?.leaveOut ?? [])])),
     },
   }
 }

@@ -40,7 +40,7 @@ const spareKib = 64 * 1024
 export const describeZookeeper = async ({ zxid, state }: InspectedZookeeperState): Promise<ZookeeperDescription> => ({
   ...(await summarizeZookeeperTree(state)),
   position: zxid,
-  roomKib: (await measureRestoreSnapshot(state)).kib,
+  roomKib: (await measureRestoreSnapshot(state)).maxSnapshotKib,
   sample: await pickZnodeSample(state),
   memberLists: await readMemberLists(state),
 })
@@ -65,22 +65,22 @@ export function describeLogs(logs: PreparedLogs): LogsDescription {
  * Returns true if a copy of the logs at a lower position has nothing that the backup lacks. A standby learns of a missed
  * write only with the next one, so that is an ordinary state. A restore would have brought another leader.
  */
-export function onlyLagsBehind(copy: LogsDescription, backup: LogsDescription): boolean {
-  if (!copy.registry || !backup.registry) return false
-  const { lacks, keeps } = diffRegistries(copy.registry, backup.registry)
-  return lacks.length + keeps.length === 0 || (copy.leaderId !== undefined && copy.leaderId === backup.leaderId)
+export function onlyLagsBehind(copy: LogsDescription, backupLogs: LogsDescription): boolean {
+  if (!copy.registry || !backupLogs.registry) return false
+  const { missing, stale } = diffRegistries(copy.registry, backupLogs.registry)
+  return missing.length + stale.length === 0 || (copy.leaderId !== undefined && copy.leaderId === backupLogs.leaderId)
 }
 
-export function describeEtcd(database: Buffer): SizedData {
-  const { revision } = summarizeEtcdSnapshot(database)
-  return { position: BigInt(revision), roomKib: getEtcdRequiredKib(database.length) }
+export function describeEtcd(snapshotBytes: Buffer): SizedData {
+  const { revision } = summarizeEtcdSnapshot(snapshotBytes)
+  return { position: BigInt(revision), roomKib: getEtcdRequiredKib(snapshotBytes.length) }
 }
 
 export interface ZookeeperTreeSummary {
   readonly clusterId: string | undefined
   readonly marathonFrameworkId: string | undefined
   /** The ids of Marathon's apps and pods. */
-  readonly apps: readonly string[]
+  readonly appIds: readonly string[]
   /** The ids of the tasks that Marathon knows. */
   readonly tasks: ReadonlySet<string>
 }
@@ -99,7 +99,7 @@ export const listTaskIdsOfInstance = (instanceJson: Uint8Array): readonly string
     ...Buffer.from(instanceJson)
       .toString('utf8')
       .matchAll(/"taskId":"([^"]*)"/g),
-  ].map(([, id = '']) => id)
+  ].map(([, taskId = '']) => taskId)
 
 /** Marathon keeps each item in /marathon/state/CATEGORY/BUCKET/ID (mesosphere/marathon core/storage/store/impl/zk). */
 const marathonItem = /^\/marathon\/state\/([\w-]+)\/[0-9a-f]+\/([^/]+)$/
@@ -107,8 +107,8 @@ const marathonItem = /^\/marathon\/state\/([\w-]+)\/[0-9a-f]+\/([^/]+)$/
 export async function summarizeZookeeperTree(tree: Pick<DataTree, 'parentsFirst'>): Promise<ZookeeperTreeSummary> {
   let clusterId: string | undefined
   let marathonFrameworkId: string | undefined
-  const apps: string[] = []
-  const tasks = new Set<string>()
+  const appIds: string[] = []
+  const taskIds = new Set<string>()
   for await (const znodeBatch of tree.parentsFirst()) {
     for (const [znodeKey, { data }] of znodeBatch) {
       // Marathon deletes an item by emptying its znode, whose children are its old versions.
@@ -116,11 +116,11 @@ export async function summarizeZookeeperTree(tree: Pick<DataTree, 'parentsFirst'
       if (znodeKey === '/cluster-id') clusterId = Buffer.from(data).toString('utf8').trim()
       const [, marathonCategory, marathonItemId = ''] = marathonItem.exec(znodeKey) ?? []
       if (marathonCategory === 'apps' || marathonCategory === 'pods')
-        apps.push(`/${znodeKeyToPath(marathonItemId).replaceAll('_', '/').replace(/^\//, '')}`)
-      if (marathonCategory === 'instance') for (const taskId of listTaskIdsOfInstance(data)) tasks.add(taskId)
+        appIds.push(`/${znodeKeyToPath(marathonItemId).replaceAll('_', '/').replace(/^\//, '')}`)
+      if (marathonCategory === 'instance') for (const taskId of listTaskIdsOfInstance(data)) taskIds.add(taskId)
       if (marathonCategory === 'framework-id')
         marathonFrameworkId = new RegExp(`${uuid}-\\d+`).exec(Buffer.from(data).toString('latin1'))?.[0]
     }
   }
-  return { clusterId, marathonFrameworkId, apps, tasks }
+  return { clusterId, marathonFrameworkId, appIds, tasks: taskIds }
 }

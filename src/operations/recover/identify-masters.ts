@@ -41,10 +41,10 @@ export async function trustNewMasterHostKeys(
     throw newHostKeysError(newKeyNodes, suggest`then add one flag for each:  --fingerprint SHA256:…`).withMissingFlags(
       ...newKeyNodes.map(node => ({ name: 'fingerprint', value: 'SHA256:…', question: `The fingerprint of ${node}` })),
     )
-  const results: TrustNodeResult[] = []
+  const trustResults: TrustNodeResult[] = []
   const fingerprintText = fingerprints.length > 0 ? fingerprints.join(' ') : undefined
-  for (const node of newKeyNodes) results.push(await trustNodeHostKey(ctx, node, fingerprintText))
-  return results
+  for (const node of newKeyNodes) trustResults.push(await trustNodeHostKey(ctx, node, fingerprintText))
+  return trustResults
 }
 
 const hasNewHostKey = ({ node, error }: FailedLogin): boolean => getUntrustedHostKey(node, error) !== undefined
@@ -69,47 +69,47 @@ export async function requireAllMasters(ctx: ClusterContext, acceptedRisks: read
       '--plan saves nothing; leave it out, and you are asked for them before you see the plan',
       suggest`or write any new addresses into the cluster file, and save each key first:  dcosctl node trust ${newKeyNodes.slice(0, 1)}`,
     )
-  const [otherFailure] = failedLogins.filter(
+  const [unexpectedFailure] = failedLogins.filter(
     ({ error }) => !(error instanceof EmptyMasterError || error instanceof OtherClusterIdError),
   )
-  if (otherFailure && !(otherFailure.error instanceof NodeError)) throw otherFailure.error
-  if (otherFailure)
+  if (unexpectedFailure && !(unexpectedFailure.error instanceof NodeError)) throw unexpectedFailure.error
+  if (unexpectedFailure)
     throw new DcosctlError('REFUSED', {
-      what: `A recovery needs every master, since any may have the newest data: ${errorMessage(otherFailure.error).replace(/\.$/, '')}.`,
+      what: `A recovery needs every master, since any may have the newest data: ${errorMessage(unexpectedFailure.error).replace(/\.$/, '')}.`,
       state: 'Nothing was changed.',
       next: [
-        `start ${otherFailure.node}, or put a new machine at its address`,
-        suggest`or name the address of its new machine:  --new-address ${otherFailure.node}=ADDRESS`,
+        `start ${unexpectedFailure.node}, or put a new machine at its address`,
+        suggest`or name the address of its new machine:  --new-address ${unexpectedFailure.node}=ADDRESS`,
       ],
-      cause: otherFailure.error,
+      cause: unexpectedFailure.error,
     })
-  const identities = failedLogins.map(({ node, error }) => ({
+  const masterIdentities = failedLogins.map(({ node, error }) => ({
     node,
-    isEmpty: error instanceof EmptyMasterError,
-    otherId: error instanceof OtherClusterIdError ? error.clusterId : undefined,
+    isEmptyMachine: error instanceof EmptyMasterError,
+    otherClusterId: error instanceof OtherClusterIdError ? error.clusterId : undefined,
   }))
-  requireAccepted(listIdentityRisks(identities, ctx.file.cluster.id), acceptedRisks)
+  requireAccepted(listIdentityRisks(masterIdentities, ctx.file.cluster.id), acceptedRisks)
   if (failedLogins[0]) throw failedLogins[0].error
 }
 
 interface MasterIdentity {
   readonly node: NodeName
-  readonly isEmpty: boolean
-  readonly otherId: string | undefined
+  readonly isEmptyMachine: boolean
+  readonly otherClusterId: string | undefined
 }
 
 export function listIdentityRisks(masters: readonly MasterIdentity[], clusterId: string): readonly Risk[] {
-  const formatSubject = (masterGroup: readonly MasterIdentity[]) =>
+  const formatNodesHave = (masterGroup: readonly MasterIdentity[]) =>
     `${formatFullList(masterGroup.map(({ node }) => node))} ${masterGroup.length === 1 ? 'has' : 'have'}`
-  const emptyMasters = masters.filter(({ isEmpty }) => isEmpty)
+  const emptyMasters = masters.filter(({ isEmptyMachine }) => isEmptyMachine)
   const risks: Risk[] = []
   if (emptyMasters.length > 0) {
-    const description = `${formatSubject(emptyMasters)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
+    const description = `${formatNodesHave(emptyMasters)} no DC/OS role or cluster id: only the host key and the address show that this is the right machine.`
     risks.push({ name: emptyMachineAcceptFlagValue, description })
   }
-  for (const [otherClusterId, masterGroup] of Map.groupBy(masters, ({ otherId }) => otherId)) {
+  for (const [otherClusterId, masterGroup] of Map.groupBy(masters, ({ otherClusterId }) => otherClusterId)) {
     if (otherClusterId === undefined) continue
-    const description = `${formatSubject(masterGroup)} the cluster id ${otherClusterId}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
+    const description = `${formatNodesHave(masterGroup)} the cluster id ${otherClusterId}, not ${clusterId}. Newly installed masters draw a new id, but so has another cluster. A recovery replaces all their data.`
     risks.push({ name: getClusterIdRisk(otherClusterId), description })
   }
   return risks

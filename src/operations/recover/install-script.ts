@@ -31,44 +31,44 @@ export async function pinInstallScript(
   ctx: ClusterContext,
   backup: Manifest,
   { version, commit, packages, bootstrapUrl, settings }: InstalledDcos,
-  givenUrl: string | undefined,
+  scriptUrlFlag: string | undefined,
   newMasterList?: readonly string[],
 ): Promise<PinnedInstallScript> {
-  const url = givenUrl ?? `${bootstrapUrl}/dcos_install.sh`
+  const scriptUrl = scriptUrlFlag ?? `${bootstrapUrl}/dcos_install.sh`
   const suggestions = buildBootstrapSuggestions(backup, version)
-  if (!webUrlSchema.safeParse(url).success)
-    throw givenUrl === undefined
+  if (!webUrlSchema.safeParse(scriptUrl).success)
+    throw scriptUrlFlag === undefined
       ? refusedError(`${backup.backup} does not say from which web server its masters were installed.`, ...suggestions)
-      : usageError(`${redactUrl(url)} is not an http or https URL.`)
+      : usageError(`${redactUrl(scriptUrl)} is not an http or https URL.`)
   const queryAnyMaster = <T>(queryHost: (host: Host) => Promise<T>) =>
     queryNodesUntilOneAnswers(listMasterNames(ctx), async node => queryHost(await ctx.hosts.host(node)))
-  const download = (fileUrl: string) => queryAnyMaster(host => fetchScriptViaNode(host, fileUrl))
-  const refuse = (error: unknown): never => {
+  const downloadFile = (fileUrl: string) => queryAnyMaster(host => fetchScriptViaNode(host, fileUrl))
+  const throwRefusal = (error: unknown): never => {
     throw refusedError(
       `The masters can't get the installer of DC/OS ${version}: ${errorMessage(error).replace(/\.$/, '')}.`,
       ...suggestions,
     )
   }
-  const scriptText = await download(url).catch(refuse)
+  const scriptText = await downloadFile(scriptUrl).catch(throwRefusal)
   const scriptCommit = parseInstallScriptCommit(scriptText)
-  const shown = redactUrl(url)
+  const shown = redactUrl(scriptUrl)
   if (scriptCommit === undefined) throw refusedError(`${shown} is not a dcos_install.sh.`, ...suggestions)
   if (scriptCommit !== commit)
     throw refusedError(`${shown} does not install DC/OS ${version}, which the backup was taken from.`, ...suggestions)
-  const pinnedScript = { url, sha256: sha256Hex(scriptText) }
+  const pinnedScript = { url: scriptUrl, sha256: sha256Hex(scriptText) }
   if (packages === undefined && !newMasterList) return { ...pinnedScript, packages }
-  const served = await listInstallerPackages(scriptText, url, download).catch(refuse)
+  const served = await listInstallerPackages(scriptText, scriptUrl, downloadFile).catch(throwRefusal)
   if (newMasterList) {
     if (!settings)
       throw refusedError(
         `${backup.backup} lacks the masters' config.yaml, so an installer with a new master_list can't be checked.`,
         'give the new machines the old addresses',
       )
-    const installerSettings = await queryAnyMaster(host => fetchInstallerSettings(host, served)).catch(refuse)
-    const changed = listUnwantedChanges(settings, installerSettings, newMasterList)
-    if (changed.length > 0)
+    const installerSettings = await queryAnyMaster(host => fetchInstallerSettings(host, served)).catch(throwRefusal)
+    const wrongSettings = listUnwantedChanges(settings, installerSettings, newMasterList)
+    if (wrongSettings.length > 0)
       throw refusedError(
-        `${shown} must have the new master_list, and otherwise the backup's settings. It has a wrong ${formatShortList(changed)}.`,
+        `${shown} must have the new master_list, and otherwise the backup's settings. It has a wrong ${formatShortList(wrongSettings)}.`,
         suggest`in genconf/config.yaml, change only this:  master_list: [${splitCommand(newMasterList.join(', '))}]`,
         ...suggestions,
       )

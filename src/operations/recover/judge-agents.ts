@@ -39,7 +39,7 @@ export function refuseUpgradedAgents(agents: readonly SurveyedAgent[], backupVer
  * @throws DcosctlError REFUSED
  */
 export function refuseOtherCluster(
-  otherMasters: readonly SurveyedMaster[],
+  foreignIdMasters: readonly SurveyedMaster[],
   agents: readonly SurveyedAgent[],
   ourAddresses: ReadonlySet<string>,
   ourClusterId: string,
@@ -47,28 +47,28 @@ export function refuseOtherCluster(
   const addressesWithOurId = new Set(
     agents.flatMap(({ address, installation }) => (installation?.clusterId === ourClusterId ? [address] : [])),
   )
-  const addressHint = 'check the addresses of the masters in the cluster file'
-  for (const { node, clusterId = 'unknown', zookeeper, logs } of otherMasters) {
-    const masterText = `${node}, with the cluster id ${clusterId},`
+  const addressSuggestion = 'check the addresses of the masters in the cluster file'
+  for (const { node, clusterId = 'unknown', zookeeper, logs } of foreignIdMasters) {
+    const masterLabel = `${node}, with the cluster id ${clusterId},`
     if (zookeeper && 'why' in zookeeper)
       throw refusedError(
-        `${masterText} has ZooKeeper data that can't be read, and may be another cluster's: ${zookeeper.why}.`,
-        addressHint,
+        `${masterLabel} has ZooKeeper data that can't be read, and may be another cluster's: ${zookeeper.why}.`,
+        addressSuggestion,
         `if it is not, move ${zookeeperDataLocation.root} on ${node} away`,
       )
-    const apps = zookeeper?.data.apps ?? []
-    if (apps.length > 0)
+    const foreignAppIds = zookeeper?.data.appIds ?? []
+    if (foreignAppIds.length > 0)
       throw refusedError(
-        `${masterText} holds apps of another cluster: ${formatShortList(apps)}.`,
-        addressHint,
+        `${masterLabel} holds apps of another cluster: ${formatShortList(foreignAppIds)}.`,
+        addressSuggestion,
         'if you deployed them after the loss, delete them in that Marathon first',
       )
     const agentHosts = logs && 'data' in logs ? logs.data.agents.map(({ hostname }) => hostname) : []
     const foreignHosts = agentHosts.filter(address => !ourAddresses.has(address) && !addressesWithOurId.has(address))
     if (foreignHosts.length > 0)
       throw refusedError(
-        `${masterText} holds agents of another cluster: ${formatShortList(foreignHosts)}.`,
-        addressHint,
+        `${masterLabel} holds agents of another cluster: ${formatShortList(foreignHosts)}.`,
+        addressSuggestion,
         'if they are yours, name them under `nodes` in the cluster file',
       )
   }
@@ -77,50 +77,50 @@ export function refuseOtherCluster(
 export interface TaskKnowledge {
   readonly zookeeper: ZookeeperTreeSummary
   /** The ids of all tasks when the backup was taken. Undefined if ZooKeeper's data comes from a survivor. */
-  readonly inBackup: ReadonlySet<string> | undefined
+  readonly backupTaskIds: ReadonlySet<string> | undefined
   /** Those of the backup's registry. A survivor's only goes on with what the operator has ordered last. */
   readonly outOfService: readonly AgentOutOfService[]
 }
 
 export interface TaskVerdict {
   /** The number of Marathon's instances that run and are known. */
-  readonly keptInstances: number
-  readonly lines: readonly Note[]
+  readonly keptInstanceCount: number
+  readonly summaryNotes: readonly Note[]
   readonly risks: readonly Risk[]
 }
 
 /** Marathon ends a task that it does not know. Other schedulers keep their tasks in ZooKeeper too, and may. */
 export function judgeTasks(
   agents: readonly SurveyedAgent[],
-  { zookeeper, inBackup, outOfService }: TaskKnowledge,
+  { zookeeper, backupTaskIds, outOfService }: TaskKnowledge,
 ): TaskVerdict {
   const agentsByCause = Map.groupBy(agents, ({ address, mesos }) => {
     if ('tasks' in mesos && mesos.tasks.length === 0) return undefined
     const agent = { hostname: address, id: 'id' in mesos ? mesos.id : undefined }
-    return outOfService.find(other => isSameAgent(agent, other))?.reason
+    return outOfService.find(outOfServiceAgent => isSameAgent(agent, outOfServiceAgent))?.reason
   })
-  const outOfServiceNotes = [...agentsByCause].flatMap(([cause, agentGroup]) => {
+  const outOfServiceNotes = [...agentsByCause].flatMap(([outOfServiceReason, agentGroup]) => {
     const agentNames = agentGroup.map(({ node }) => node)
-    return cause ? [describeAgentsOutOfService(cause, agentNames)] : []
+    return outOfServiceReason ? [describeAgentsOutOfService(outOfServiceReason, agentNames)] : []
   })
   const tasks = (agentsByCause.get(undefined) ?? []).flatMap(({ mesos }) => ('tasks' in mesos ? mesos.tasks : []))
   const isOfMarathon = ({ framework }: AgentTask) => framework.id === zookeeper.marathonFrameworkId
   const isTaskKnown = (task: AgentTask) =>
-    isOfMarathon(task) ? zookeeper.tasks.has(task.id) : (inBackup?.has(task.id) ?? true)
+    isOfMarathon(task) ? zookeeper.tasks.has(task.id) : (backupTaskIds?.has(task.id) ?? true)
   const keptTasks = tasks.filter(isTaskKnown)
-  const newerTasks = tasks.filter(task => !isTaskKnown(task))
+  const unknownTasks = tasks.filter(task => !isTaskKnown(task))
   const unreachableNodes = agents.flatMap(({ node, mesos }) => ('why' in mesos ? [node] : []))
-  const frameworksText = formatFullList([...new Set(newerTasks.map(({ framework }) => framework.name))])
+  const frameworksText = formatFullList([...new Set(unknownTasks.map(({ framework }) => framework.name))])
   const lossNotes = omitFalse(
-    newerTasks.length > 0 &&
-      `The recovered data does not know ${formatCount(newerTasks.length, 'task')} of ${frameworksText}: ${formatShortList(newerTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
+    unknownTasks.length > 0 &&
+      `The recovered data does not know ${formatCount(unknownTasks.length, 'task')} of ${frameworksText}: ${formatShortList(unknownTasks.map(({ id }) => id))}. Marathon ends such tasks, and other schedulers may.`,
     unreachableNodes.length > 0 &&
-      inBackup !== undefined &&
+      backupTaskIds !== undefined &&
       `${formatShortList(unreachableNodes)} can't be asked. Tasks that have started there since the backup may be ended.`,
   )
   return {
-    keptInstances: new Set(keptTasks.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
-    lines: [
+    keptInstanceCount: new Set(keptTasks.filter(isOfMarathon).map(({ id }) => getInstanceUuid(id))).size,
+    summaryNotes: [
       `Tasks that keep running: ${keptTasks.length}. Marathon replaces any of its tasks that ended during the outage.`,
       ...[...outOfServiceNotes, ...lossNotes].map(lossNote),
     ],

@@ -51,9 +51,9 @@ async function getCopyScript(
 export async function* streamMasterData(
   ctx: ClusterContext,
   node: NodeName,
-  kind: RestoredDataKind,
+  dataKind: RestoredDataKind,
 ): AsyncGenerator<Uint8Array> {
-  const { location, script } = await getCopyScript(ctx, node, kind)
+  const { location, script } = await getCopyScript(ctx, node, dataKind)
   const host = await ctx.hosts.host(node)
   yield* await host.stream(script, { purpose: 'reading its data', runAs: location, idleTimeoutMs })
 }
@@ -70,10 +70,10 @@ const savedFileNames: { readonly [W in RestoredDataKind]: string } = {
 export async function* streamSavedData(
   ctx: ClusterContext,
   node: NodeName,
-  kind: RestoredDataKind,
+  dataKind: RestoredDataKind,
   runId: string,
 ): AsyncGenerator<Uint8Array> {
-  const args = [`${getSavedDataFolder(runId)}/${savedFileNames[kind]}`]
+  const args = [`${getSavedDataFolder(runId)}/${savedFileNames[dataKind]}`]
   const host = await ctx.hosts.host(node)
   yield* await host.stream('cat "$1"', { purpose: 'reading its saved data', runAs: 'root', args, idleTimeoutMs })
 }
@@ -83,9 +83,9 @@ async function buildSaveScript(
   ctx: ClusterContext,
   runId: string,
 ): Promise<string> {
-  const buildCopyScript = async (kind: RestoredDataKind) => {
-    if (!kinds.includes(kind)) return ''
-    const { location, script } = await getCopyScript(ctx, node, kind)
+  const buildCopyScript = async (dataKind: RestoredDataKind) => {
+    if (!kinds.includes(dataKind)) return ''
+    const { location, script } = await getCopyScript(ctx, node, dataKind)
     return wrapScriptAsUser(location, script)
   }
   return withVariables(readScript(import.meta, 'scripts/save-data.sh'), {

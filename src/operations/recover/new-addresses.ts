@@ -19,7 +19,7 @@ export interface AddressChange {
 export function assessAddressChange(
   { oldAddresses, current, hasStaticList }: AddressChange,
   agents: readonly SurveyedAgent[],
-  unreachableIds: readonly string[],
+  unreachableAgentIds: readonly string[],
 ): { readonly risks: readonly Risk[]; readonly notes: readonly string[] } {
   if (oldAddresses.length === 0) return { risks: [], notes: [] }
   const oldMastersRisk = {
@@ -33,7 +33,7 @@ export function assessAddressChange(
   const unreachedNodes = agents.flatMap(({ node, installation }) => (installation ? [] : [node]))
   const lossText = `${formatShortList(unreachedNodes)} can't be reached, and won't find the new masters. The tasks there are lost.`
   const foundAgentIds = new Set(agents.map(({ mesos }) => ('id' in mesos ? mesos.id : undefined)))
-  const idsWithoutAddress = unreachableIds.filter(agentId => !foundAgentIds.has(agentId))
+  const idsWithoutAddress = unreachableAgentIds.filter(agentId => !foundAgentIds.has(agentId))
   const noAddressText = `The registry has no address for ${formatShortList(idsWithoutAddress)}, which it calls unreachable. Add any that runs again under \`nodes\` in the cluster file, or its tasks are lost.`
   return {
     risks: [

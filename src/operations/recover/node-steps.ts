@@ -30,12 +30,12 @@ export const createNodeScriptHandler = <A extends ActionData & { readonly node: 
   },
 })
 
-export const buildHoldScript = ({ hadClusterId }: ActionOf<'hold-master'>, clusterId: string, run: string): string =>
+export const buildHoldScript = ({ hadClusterId }: ActionOf<'hold-master'>, clusterId: string, runId: string): string =>
   withVariables(readScript(import.meta, 'scripts/hold.sh'), {
     clusterIdFile: `/${clusterIdFile}`,
     wanted: clusterId,
     planned: hadClusterId ?? '',
-    run,
+    run: runId,
     holds: heldServices.map(getHoldFile).join(' '),
     zookeeperHold: getHoldFile('zookeeper'),
     units: [...heldServices.map(service => `${dcosUnits[service]}.service`), setupUnit].join(' '),
@@ -66,11 +66,11 @@ export const prepareDataFoldersHandler: ActionHandler<'prepare-data-folders'> = 
   (action, _, runId) => buildPrepareFoldersScript(action, runId),
 )
 
-const resetScriptHandler = createNodeScriptHandler<ActionOf<'reset-cluster-id'>>((_, { file }, run) =>
+const resetScriptHandler = createNodeScriptHandler<ActionOf<'reset-cluster-id'>>((_, { file }, runId) =>
   withVariables(readScript(import.meta, 'scripts/reset-cluster-id.sh'), {
     clusterIdFile: `/${clusterIdFile}`,
     clusterId: file.cluster.id,
-    run,
+    run: runId,
     units: agentUnitsThatReadClusterId.join(' '),
   }),
 )

@@ -34,12 +34,12 @@ const maxClusterFileBytes = 32 * 1024 * 1024
 async function readAddressesInBackup(
   ctx: ClusterContext,
   backup: Manifest,
-  identity: string | undefined,
+  ageIdentityPath: string | undefined,
 ): Promise<readonly string[] | undefined> {
   const store = await ctx.store()
   const object = backup.objects.find(backupObject => hasObjectKind(backupObject, 'cluster-file'))
   if (!object || (await findDamagedObjects(store, ctx.file.cluster.name, backup, [object])).length > 0) return undefined
-  const { source } = pinFirstBackupObjectOfKind(store.where, backup, 'cluster-file', { identity })
+  const { source } = pinFirstBackupObjectOfKind(store.where, backup, 'cluster-file', { identity: ageIdentityPath })
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   const parseResult = parseClusterFile((await readStreamToBuffer(plain(), maxClusterFileBytes)).toString())
   return 'file' in parseResult ? parseResult.file.masters.map(({ address }) => address) : undefined
@@ -55,16 +55,16 @@ export async function findFormerAddresses(
   { masterList }: InstalledDcos,
   { identity, lists, replaced }: AddressSources,
 ): Promise<readonly string[]> {
-  const now = ctx.file.masters.map(({ address }) => address)
+  const currentAddresses = ctx.file.masters.map(({ address }) => address)
   const backedUp = masterList ?? (await readAddressesInBackup(ctx, manifest, identity))
-  if (backedUp && backedUp.length !== now.length)
+  if (backedUp && backedUp.length !== currentAddresses.length)
     throw refusedError(
-      `The backup is of ${formatCount(backedUp.length, 'master')}, and the cluster file has ${now.length}. DC/OS can't change their number.`,
+      `The backup is of ${formatCount(backedUp.length, 'master')}, and the cluster file has ${currentAddresses.length}. DC/OS can't change their number.`,
       `list ${formatCount(backedUp.length, 'machine')} under \`masters\` in the cluster file`,
     )
   // The databases' lists come last, because they also keep masters that were replaced long ago.
   const oldAddresses = [...new Set([...(backedUp ?? lists.flatMap(({ addresses }) => addresses)), ...replaced])].filter(
-    address => !now.includes(address),
+    address => !currentAddresses.includes(address),
   )
   await refuseAnsweringMasters(ctx, oldAddresses)
   return oldAddresses
@@ -88,10 +88,10 @@ export async function findAddressesOnAgents(
 }
 
 async function refuseAnsweringMasters(ctx: ClusterContext, addresses: readonly string[]): Promise<void> {
-  const liveMasters = await listAnsweringMasters(ctx, addresses)
-  if (liveMasters.length > 0)
+  const liveAddresses = await listAnsweringMasters(ctx, addresses)
+  if (liveAddresses.length > 0)
     throw refusedError(
-      `A master still answers at ${formatFullList(liveMasters)}. It may have newer data than the backup, and agents may follow it.`,
+      `A master still answers at ${formatFullList(liveAddresses)}. It may have newer data than the backup, and agents may follow it.`,
       'to use its data, leave that master at its old address',
       'or shut that machine down for good',
     )
@@ -128,8 +128,8 @@ async function listAnsweringMasters(ctx: ClusterContext, addresses: readonly str
 
 export const oldMastersSilentCheck: GateCheck<'old-masters-silent'> = async ({ addresses }, ctx) => {
   const liveAddresses = await listAnsweringMasters(ctx, addresses)
-  const wanted = `no master at ${formatFullList(addresses)}`
-  if (liveAddresses.length === 0) return { well: true, saw: 'none answers', wanted }
-  const saw = `a master answers at ${formatFullList(liveAddresses)}`
-  return { well: false, saw, wanted, remedy: 'shut that machine down for good' }
+  const expectedText = `no master at ${formatFullList(addresses)}`
+  if (liveAddresses.length === 0) return { well: true, saw: 'none answers', wanted: expectedText }
+  const observedText = `a master answers at ${formatFullList(liveAddresses)}`
+  return { well: false, saw: observedText, wanted: expectedText, remedy: 'shut that machine down for good' }
 }

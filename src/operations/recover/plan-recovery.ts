@@ -44,7 +44,7 @@ export interface RecoveryRequest extends BackupAccess {
   readonly scriptUrl: string | undefined
   /** The addresses that `--new-address` takes out of the cluster file. */
   readonly oldAddresses?: readonly string[] | undefined
-  readonly forApplications?: ApplicationChoices
+  readonly applicationChoices?: ApplicationChoices
   /** `allowAcceptedMachines` must have been called with them. */
   readonly accepted: readonly AcceptedRisk[]
 }
@@ -56,7 +56,7 @@ export interface RecoveryRequest extends BackupAccess {
 export async function planRecovery(
   ctx: ClusterContext,
   manifest: Manifest,
-  { scriptUrl, oldAddresses: replaced = [], accepted, forApplications, ...access }: RecoveryRequest,
+  { scriptUrl, oldAddresses: replaced = [], accepted, applicationChoices, ...access }: RecoveryRequest,
 ): Promise<DcosPlan> {
   const { cluster } = ctx.file
   await requireAllMasters(ctx, accepted)
@@ -81,28 +81,28 @@ export async function planRecovery(
   const moved = await findFormerAddresses(ctx, manifest, installation, { identity: access.identity, lists, replaced })
   const hasStaticList = installation.masterList !== undefined
   const dataSources = chooseDataSources(facts)
-  const mayWork = !dataSources.goesBack && hasUntouchedMajority(facts)
-  if (mayWork) await refuseWorkingCluster(ctx, manifest.backup, moved.length > 0)
+  const clusterMayWork = !dataSources.goesBack && hasUntouchedMajority(facts)
+  if (clusterMayWork) await refuseWorkingCluster(ctx, manifest.backup, moved.length > 0)
 
   const ownMasters = listOwnMasters(facts)
   const otherMasters = masters.filter(master => !ownMasters.includes(master))
   const backupAgents = [...backup.logs.data.agents, ...backup.logs.data.outOfService]
-  const knownHosts = [...backupAgents.flatMap(({ hostname }) => hostname ?? []), ...listRegisteredHosts(ownMasters)]
-  const agents = await surveyAgents(ctx, [...knownHosts, ...listRegisteredHosts(otherMasters)])
-  refuseOtherCluster(otherMasters, agents, new Set([...knownHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
+  const agentHosts = [...backupAgents.flatMap(({ hostname }) => hostname ?? []), ...listRegisteredHosts(ownMasters)]
+  const agents = await surveyAgents(ctx, [...agentHosts, ...listRegisteredHosts(otherMasters)])
+  refuseOtherCluster(otherMasters, agents, new Set([...agentHosts, ...Object.keys(ctx.file.nodes)]), cluster.id)
   refuseUpgradedAgents(agents, installation.version)
   const reached = agents.filter(({ installation }) => installation)
-  const withList = hasStaticList ? reached.map(({ node }) => node) : []
-  const oldAddresses = [...moved, ...(await findAddressesOnAgents(ctx, withList, moved))]
+  const agentsWithMasterList = hasStaticList ? reached.map(({ node }) => node) : []
+  const oldAddresses = [...moved, ...(await findAddressesOnAgents(ctx, agentsWithMasterList, moved))]
 
-  const zookeeper = dataSources.zookeeper.from === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
-  const recoveredLogs = dataSources.logs.from === 'survivors' ? dataSources.logs.data : backup.logs.data
-  const tasks = judgeTasks(agents, {
+  const zookeeper = dataSources.zookeeper.origin === 'survivors' ? dataSources.zookeeper.data : backup.zookeeper.data
+  const recoveredLogs = dataSources.logs.origin === 'survivors' ? dataSources.logs.data : backup.logs.data
+  const taskVerdict = judgeTasks(agents, {
     zookeeper,
-    inBackup: dataSources.zookeeper.from === 'backup' ? backup.tasks : undefined,
-    outOfService: dataSources.logs.from === 'backup' ? recoveredLogs.outOfService : [],
+    backupTaskIds: dataSources.zookeeper.origin === 'backup' ? backup.tasks : undefined,
+    outOfService: dataSources.logs.origin === 'backup' ? recoveredLogs.outOfService : [],
   })
-  const files = chooseMasterFiles(
+  const restoreFileActions = chooseMasterFiles(
     facts,
     dataSources,
     await requireNewCertificates(ctx, backedUpMasters, [...moved, ...replaced]),
@@ -118,8 +118,8 @@ export async function planRecovery(
   const unreachableAgentIds = recoveredLogs.registry?.unreachable.map(({ id }) => id) ?? []
   const move = assessAddressChange({ oldAddresses, current: addresses, hasStaticList }, agents, unreachableAgentIds)
   const needsNewList = hasStaticList && oldAddresses.length > 0
-  const keepsIam = mayWork && (await isIamAnswering(ctx, ownMasters))
-  const losses = [...dataSources.risks, ...(keepsIam || dataSources.goesBack ? [] : findUsersRisk(facts))]
+  const keepsIam = clusterMayWork && (await isIamAnswering(ctx, ownMasters))
+  const dataLossRisks = [...dataSources.risks, ...(keepsIam || dataSources.goesBack ? [] : findUsersRisk(facts))]
   // This also counts for agents that the plan can't know of.
   const mayEndTasks = isAccepted(accepted, endNewerTasksRisk)
   const otherClusterIds = listOtherClusterIds(masters, agents, cluster.id)
@@ -127,18 +127,18 @@ export async function planRecovery(
     ...listIdentityRisks(otherClusterIds.masters, cluster.id),
     ...otherClusterIds.ofAgents,
     ...move.risks,
-    ...losses,
-    ...tasks.risks,
+    ...dataLossRisks,
+    ...taskVerdict.risks,
     ...(mayEndTasks ? [{ name: endNewerTasksRisk, description: '' }] : []),
   ]
   const [acceptances, appAssessment] = await bothOrRefuseOnce(
     async () => requireAccepted(risks, accepted),
     // The survivors' ZooKeeper takes no application back in time.
     async () =>
-      dataSources.zookeeper.from === 'backup'
+      dataSources.zookeeper.origin === 'backup'
         ? assessApplications(
             { backup: backup.applications, liveTrees: [], root: '/', mode: 'whole' },
-            await loadApplicationOptions(ctx, manifest.started, forApplications),
+            await loadApplicationOptions(ctx, manifest.started, applicationChoices),
             accepted,
           )
         : undefined,
@@ -148,25 +148,25 @@ export async function planRecovery(
   const plan = buildRecoveryPlan({
     cluster,
     title: `Recover ${cluster.name} from ${manifest.backup}`,
-    summary: [
+    summaryNotes: [
       ...describeDataSources(facts, dataSources, keepsIam),
       ...move.risks.map(({ name, description }) => (name === taskLossRisk ? lossNote(description) : description)),
-      ...losses.map(({ description }) => lossNote(description)),
-      ...tasks.lines,
+      ...dataLossRisks.map(({ description }) => lossNote(description)),
+      ...taskVerdict.summaryNotes,
     ],
     notes: [
       ...move.notes,
       ...describeMasters(facts, nodesToInstall),
       ...describeAgents(agents, recoveredLogs.agents, cluster.id),
       ...(needsNewList ? [] : [describeUnknownAgents(mayEndTasks)]),
-      ...(hasCalico(version) && dataSources.etcd.from === 'backup' ? [calicoForgetsAddressesNote] : []),
+      ...(hasCalico(version) && dataSources.etcd.origin === 'backup' ? [calicoForgetsAddressesNote] : []),
     ],
     accepted: [...acceptances, ...(appAssessment?.accepted ?? [])],
     version,
     packages,
     holds: masters.map(({ node, status }) => ({ do: 'hold-master', node, hadClusterId: status.clusterId ?? null })),
-    files,
-    installs: ctx.file.masters.flatMap(({ name: node, address }): RecoveryOptions['installs'] => {
+    restoreFileActions,
+    installActions: ctx.file.masters.flatMap(({ name: node, address }): RecoveryOptions['installActions'] => {
       if (!installScript || !nodesToInstall.includes(node)) return []
       const { url, sha256 } = installScript
       return [{ do: 'install-node', node, address, role: 'master', version, url, sha256, resolvers, inRecovery: true }]
@@ -176,15 +176,15 @@ export async function planRecovery(
     masterLists: needsNewList ? reached.map(({ node, address }) => ({ do: 'write-master-list', node, address })) : [],
     calico: hasCalico(version) ? { source: backup.etcd?.source } : undefined,
     iam: keepsIam ? undefined : backup.iam,
-    resets: hasTemporaryId ? reached.map(({ node, address }) => ({ do: 'reset-cluster-id', node, address })) : [],
+    idResets: hasTemporaryId ? reached.map(({ node, address }) => ({ do: 'reset-cluster-id', node, address })) : [],
     agents: agents.flatMap(({ node, address, mesos }) =>
       'id' in mesos && mesos.id !== undefined ? [{ node, address, id: mesos.id }] : [],
     ),
     mayEndTasks,
-    marathon: {
+    marathonCheck: {
       ask: 'marathon-recovered',
       frameworkId: zookeeper.marathonFrameworkId ?? null,
-      instances: tasks.keptInstances,
+      instances: taskVerdict.keptInstanceCount,
     },
     timeouts: getGateTimeouts(ctx.file),
   })
@@ -196,16 +196,16 @@ const listRegisteredHosts = (masters: readonly SurveyedMaster[]): readonly strin
 
 /** Finds the other cluster ids in the masters' id files and data, and on the agents. */
 function listOtherClusterIds(masters: readonly SurveyedMaster[], agents: readonly SurveyedAgent[], ownId: string) {
-  const identities = masters.flatMap(({ node, status, clusterId }) => [
-    { node, isEmpty: status.roles.length === 0 || status.clusterId === undefined, otherId: undefined },
-    ...[...new Set([status.clusterId, clusterId])].flatMap(id =>
-      id === undefined || id === ownId ? [] : [{ node, isEmpty: false, otherId: id }],
+  const masterIdentities = masters.flatMap(({ node, status, clusterId }) => [
+    { node, isEmptyMachine: status.roles.length === 0 || status.clusterId === undefined, otherClusterId: undefined },
+    ...[...new Set([status.clusterId, clusterId])].flatMap(foundId =>
+      foundId === undefined || foundId === ownId ? [] : [{ node, isEmptyMachine: false, otherClusterId: foundId }],
     ),
   ])
-  const ofAgents = [...new Set(agents.flatMap(({ installation }) => installation?.clusterId ?? []))]
-    .filter(id => id !== ownId)
-    .map(id => ({ name: getClusterIdRisk(id), description: `Agents have the cluster id ${id}.` }))
-  return { masters: identities, ofAgents }
+  const agentIdRisks = [...new Set(agents.flatMap(({ installation }) => installation?.clusterId ?? []))]
+    .filter(clusterId => clusterId !== ownId)
+    .map(clusterId => ({ name: getClusterIdRisk(clusterId), description: `Agents have the cluster id ${clusterId}.` }))
+  return { masters: masterIdentities, ofAgents: agentIdRisks }
 }
 
 /** True if most masters are this cluster's, and no earlier recovery has stopped half way on them. */

@@ -14,21 +14,21 @@ import type { SurveyedAgent } from './survey.ts'
 
 export function describeDataSources(
   { backup }: RecoveryFacts,
-  sources: DataSources,
+  dataSources: DataSources,
   keepsIam: boolean,
 ): readonly string[] {
   const backupText = `from the backup, as of ${backup.startedAt}`
   const describeChoice = (choice: DataChoice<Positioned>) =>
-    choice.from === 'backup'
+    choice.origin === 'backup'
       ? backupText
       : `from ${choice.nodes[0]}, which is at least as new as the backup${choice.unreadable === undefined ? '' : `; not usable on ${choice.unreadable}`}`
-  const hasEtcd = backup.etcd !== undefined || sources.etcd.from === 'survivors'
-  const iam = backup.iam ? backupText : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
+  const hasEtcd = backup.etcd !== undefined || dataSources.etcd.origin === 'survivors'
+  const iamText = backup.iam ? backupText : 'not in the backup; if this DC/OS has an IAM database, it starts empty'
   return [
-    `ZooKeeper, with Marathon's apps and Metronome's jobs: ${describeChoice(sources.zookeeper)}.`,
-    `Mesos' registry and overlay state: ${describeChoice(sources.logs)}.`,
-    `etcd: ${hasEtcd ? describeChoice(sources.etcd) : 'not in the backup; if this DC/OS has it, it starts empty'}.`,
-    `Users: ${keepsIam ? 'the IAM database still answers, and stays as it is' : iam}.`,
+    `ZooKeeper, with Marathon's apps and Metronome's jobs: ${describeChoice(dataSources.zookeeper)}.`,
+    `Mesos' registry and overlay state: ${describeChoice(dataSources.logs)}.`,
+    `etcd: ${hasEtcd ? describeChoice(dataSources.etcd) : 'not in the backup; if this DC/OS has it, it starts empty'}.`,
+    `Users: ${keepsIam ? 'the IAM database still answers, and stays as it is' : iamText}.`,
   ]
 }
 
@@ -38,12 +38,12 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
     if (master.clusterId === undefined) return 'empty'
     return master.clusterId === clusterId ? 'of this cluster' : `installed as the new cluster ${master.clusterId}`
   })
-  const emptyMarathonIds = new Set(
+  const emptyMarathonFrameworkIds = new Set(
     masters.flatMap(({ clusterId: id, zookeeper }) =>
       id !== clusterId && zookeeper && 'data' in zookeeper ? (zookeeper.data.marathonFrameworkId ?? []) : [],
     ),
   )
-  const unsavedNodes = masters
+  const nodesNotInBackup = masters
     .filter(({ node }) => !backedUpMasters.some(savedMaster => savedMaster.node === node))
     .map(({ node }) => node)
   const skippedFiles = backedUpMasters.flatMap(({ node, skipped: paths }) => paths.map(path => `/${path} of ${node}`))
@@ -51,14 +51,14 @@ export function describeMasters(facts: RecoveryFacts, nodesToInstall: readonly N
     `${[...mastersByState].map(([stateText, masterGroup]) => `${formatFullList(masterGroup.map(({ node }) => node))}: ${stateText}`).join('; ')}.`,
     listMastersOfOtherVersion(facts).length > 0 &&
       `DC/OS documents no downgrade. This is a reinstallation of ${installation.version} with a restore. It was tested from 2.2.1 back to 2.1.1, with real ZooKeeper, Mesos, etcd and CockroachDB, but a simulated installer and Marathon.`,
-    ...[...emptyMarathonIds].map(
+    ...[...emptyMarathonFrameworkIds].map(
       frameworkId =>
         `An empty Marathon has registered as framework ${frameworkId}. It is stopped, and the recovered Mesos does not know it.`,
     ),
     nodesToInstall.length > 0 &&
       installation.packages === undefined &&
       `The backup does not list its packages, so only the version of the installer is checked, not its configuration.`,
-    unsavedNodes.length > 0 && `The backup has no files of ${formatFullList(unsavedNodes)}.`,
+    nodesNotInBackup.length > 0 && `The backup has no files of ${formatFullList(nodesNotInBackup)}.`,
     skippedFiles.length > 0 &&
       `Not put back: ${formatShortList(skippedFiles)}. Get them with:  dcosctl backup extract ${backup.name} nodes --to FOLDER`,
     stopNote(
@@ -80,7 +80,7 @@ export function describeAgents(
   const registeredIds = new Set(registeredAgents.map(({ id }) => id))
   const deactivatedHosts = registeredAgents.flatMap(({ hostname, deactivated }) => (deactivated ? [hostname] : []))
   const newer = agents.filter(({ mesos }) => 'id' in mesos && mesos.id !== undefined && !registeredIds.has(mesos.id))
-  const otherIdAgents = agents.filter(({ installation }) => (installation?.clusterId ?? clusterId) !== clusterId)
+  const otherClusterIdAgents = agents.filter(({ installation }) => (installation?.clusterId ?? clusterId) !== clusterId)
   const silentAgentTexts = agents.flatMap(({ node, mesos }) =>
     'why' in mesos ? [`${node} (${mesos.why.replace(/\.$/, '')})`] : [],
   )
@@ -88,8 +88,8 @@ export function describeAgents(
     newer.length > 0 &&
       `The recovered registry lacks ${formatNames(newer)}. Mesos admits them again, but may give them another overlay subnet than they use. The last check finds that; they then need a drain and a reboot.`,
     deactivatedHosts.length > 0 && describeAgentsWithoutOffers(deactivatedHosts),
-    otherIdAgents.length > 0 &&
-      `The new cluster id has reached ${formatNames(otherIdAgents)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
+    otherClusterIdAgents.length > 0 &&
+      `The new cluster id has reached ${formatNames(otherClusterIdAgents)}. They get the old one back, and their ${dcosUnits.dns} and Telegraf restart.`,
     silentAgentTexts.length > 0 && `Not waited for: ${formatShortList(silentAgentTexts, '; ')}.`,
   )
 }

@@ -10,14 +10,14 @@ const maxPreparedSeconds = 3600
 
 export const putDataInPlaceHandler: ActionHandler<'put-data-in-place'> = {
   probe: async ({ what, masters }, ctx, { run }) =>
-    (await readSwapStates(ctx, masters, what, run)).every(({ mark }) => mark) ? 'in-place' : 'absent',
+    (await readSwapStates(ctx, masters, what, run)).every(({ hasCommitMark }) => hasCommitMark) ? 'in-place' : 'absent',
 
   async perform({ what, masters }, ctx, stepContext) {
     const swapStates = await readSwapStates(ctx, masters, what, stepContext.run)
-    const stagedInfo = swapStates[0]?.laid ?? ''
-    if (stagedInfo === '' || swapStates.some(swapState => swapState.laid !== stagedInfo))
+    const stagedDataMarker = swapStates[0]?.laid ?? ''
+    if (stagedDataMarker === '' || swapStates.some(swapState => swapState.laid !== stagedDataMarker))
       throw new OperationError('the masters no longer have the same staged data: abandon this run, and plan again')
-    const stagedEpoch = /epoch=(\d+)/.exec(stagedInfo)?.[1] ?? 'none'
+    const stagedEpoch = /epoch=(\d+)/.exec(stagedDataMarker)?.[1] ?? 'none'
     await runOnEachMaster(masters, async node => {
       await runSwapScript(ctx, node, what, stepContext, swapDataScript, { newEpoch: stagedEpoch })
       await runSwapScript(ctx, node, what, stepContext, prepareSwapCommitScript)

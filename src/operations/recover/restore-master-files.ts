@@ -42,44 +42,44 @@ const isOrdinaryPath = (path: string): boolean => path.split('/').every(name => 
  */
 export async function readMasterArchive(tarStream: AsyncIterable<unknown>): Promise<MasterArchive> {
   const fileByPath = new Map<string, MasterFile>()
-  const facts = new Map<string, string>()
-  const skipped: string[] = []
+  const installFileTextByPath = new Map<string, string>()
+  const skippedPaths: string[] = []
   const privateFolders: string[] = []
   let bytesLeft = maxTotalBytes
   for await (const tarEntry of readTarEntries(tarStream)) {
     const { name, type, mode = 0o600 } = tarEntry.header
     const path = name.replace(/^\.\//, '').replace(/\/$/, '')
     const isInstallationFile = installedDcosFiles.includes(path)
-    if (fileByPath.size + skipped.length + privateFolders.length > maxFiles)
+    if (fileByPath.size + skippedPaths.length + privateFolders.length > maxFiles)
       throw new OperationError(`the archive of a master has more than ${maxFiles} files to put back`)
     if (type === 'file' && (isInstallationFile || (isListed(path) && isOrdinaryPath(path)))) {
       const bytes = await readStreamToBuffer(tarEntry, bytesLeft)
       bytesLeft -= bytes.length
-      if (isInstallationFile) facts.set(path, bytes.toString('utf8'))
+      if (isInstallationFile) installFileTextByPath.set(path, bytes.toString('utf8'))
       else fileByPath.set(path, { path, mode: mode & 0o755, bytes })
       continue
     }
-    if (type !== 'directory' && isListed(path)) skipped.push(path)
+    if (type !== 'directory' && isListed(path)) skippedPaths.push(path)
     if (type === 'directory' && isListed(`${path}/`) && (mode & 0o001) === 0) privateFolders.push(`${path}/`)
     for await (const _ of tarEntry);
   }
   // New folders are open to everybody, so a file that only its folder protected must protect itself.
   const restrictMode = (file: MasterFile): MasterFile =>
     privateFolders.some(folder => file.path.startsWith(folder)) ? { ...file, mode: file.mode & 0o750 } : file
-  return { files: [...fileByPath.values()].map(restrictMode), facts, skipped }
+  return { files: [...fileByPath.values()].map(restrictMode), facts: installFileTextByPath, skipped: skippedPaths }
 }
 
 const writeFileScript = readScript(import.meta, 'scripts/write-file.sh')
 
 /** Returns a script for root that writes these bytes from its stdin, as the user who can write to the file's folder. */
-export const buildRestoreFileScript = (file: string, mode: number, fileBytes: Buffer, onlyMissing = false): string =>
+export const buildRestoreFileScript = (file: string, mode: number, fileBytes: Buffer, onlyIfMissing = false): string =>
   wrapScriptAsWriter(
     dirname(file),
     withVariables(writeFileScript, {
       file,
       mode: mode.toString(8),
       sha256: sha256Hex(fileBytes),
-      onlyMissing: onlyMissing ? 'yes' : '',
+      onlyMissing: onlyIfMissing ? 'yes' : '',
     }),
   )
 

@@ -50,14 +50,14 @@ export const stageSurvivorDataHandler: ActionHandler<'lay-survivor-data'> = {
   async perform(action, ctx, stepContext) {
     const savedCopies: DataOnMaster<SavedCopy>[] = []
     for (const node of action.survivors) {
-      const data = await openSavedCopy(action, node, ctx, stepContext).catch((error: unknown) => {
+      const savedCopy = await openSavedCopy(action, node, ctx, stepContext).catch((error: unknown) => {
         throw new OperationError(`the saved data of ${node} can't be used: ${errorMessage(error)}`, { cause: error })
       })
-      savedCopies.push({ node, data })
+      savedCopies.push({ node, data: savedCopy })
     }
-    const choice = chooseData(savedCopies, BigInt(action.minPosition))
-    if (choice.from === 'backup')
+    const dataChoice = chooseData(savedCopies, BigInt(action.minPosition))
+    if (dataChoice.origin === 'backup')
       throw new OperationError('the survivors have older data than the plan saw: abandon this run, and plan again')
-    return `from ${choice.nodes[0]}: ${await choice.data.stage()}`
+    return `from ${dataChoice.nodes[0]}: ${await dataChoice.data.stage()}`
   },
 }

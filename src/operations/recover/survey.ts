@@ -67,29 +67,29 @@ async function surveyMaster(ctx: ClusterContext, node: NodeName): Promise<Survey
     }),
   ])
   const { value } = parseKeyValues(dataListing)
-  const readData = async <D extends Positioned>(
+  const readDataCopy = async <D extends Positioned>(
     dataKind: RestoredDataKind,
     describeData: (dataStream: AsyncIterable<Uint8Array>) => Promise<D>,
   ): Promise<DataOnMaster<D> | undefined> =>
     value(dataKind) === undefined
       ? undefined
       : describeData(streamMasterData(ctx, node, dataKind)).then(
-          data => ({ node, data }),
+          description => ({ node, data: description }),
           (error: unknown) => ({ node, why: errorMessage(error) }),
         )
-  const zookeeper = await readData('zookeeper', async tarStream =>
+  const zookeeperCopy = await readDataCopy('zookeeper', async tarStream =>
     describeZookeeper(await readExactTree(await loadDataFilesInMemory(tarStream, maxZookeeperBytes))),
   )
-  const logs = await readData('replicated-log', async tarStream => describeLogs(await readPreparedLogs(tarStream)))
-  const etcd = await readData('etcd', async dataStream => describeEtcd(await readEtcdDatabase(dataStream)))
-  const treeClusterId = zookeeper && 'data' in zookeeper ? zookeeper.data.clusterId : undefined
+  const logs = await readDataCopy('replicated-log', async tarStream => describeLogs(await readPreparedLogs(tarStream)))
+  const etcdCopy = await readDataCopy('etcd', async dataStream => describeEtcd(await readEtcdDatabase(dataStream)))
+  const treeClusterId = zookeeperCopy && 'data' in zookeeperCopy ? zookeeperCopy.data.clusterId : undefined
   return {
     node,
     status,
     clusterId: treeClusterId ?? status.clusterId,
-    zookeeper,
+    zookeeper: zookeeperCopy,
     logs,
-    etcd,
+    etcd: etcdCopy,
     hasIamFiles: value('iam') !== undefined,
   }
 }
@@ -120,8 +120,8 @@ async function surveyAgent(ctx: ClusterContext, address: string): Promise<Survey
     const { version, clusterId } = await fetchNodeStatus(ctx, node, maxNodeStatusAgeForPlanningMs)
     installation = { version, clusterId }
     const { id, tasks: allTasks } = await fetchTasksFromAgent(createNodeServiceHttpClient(ctx, node, 'agent'))
-    const tasks = allTasks.filter(task => getTaskOutcome(task) === 'running')
-    return { node, address, installation, mesos: { id: mesosIdSchema.safeParse(id).data, tasks } }
+    const runningTasks = allTasks.filter(task => getTaskOutcome(task) === 'running')
+    return { node, address, installation, mesos: { id: mesosIdSchema.safeParse(id).data, tasks: runningTasks } }
   } catch (error) {
     return { node, address, installation, mesos: { why: errorMessage(error) } }
   }

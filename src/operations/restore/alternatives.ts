@@ -57,7 +57,7 @@ interface StoreSearchResult {
   readonly hasCopy: boolean
   /** The store's newest suitable good backup, and a newer suitable one that is flawed. */
   readonly candidates: readonly Candidate[]
-  readonly failure?: string
+  readonly readFailureMessage?: string
 }
 
 /**
@@ -70,21 +70,21 @@ export async function findRestoreAlternatives(
   { kind, backup: namedBackup, formatCommand }: RestoreAttempt,
   damagedBackup?: string,
 ): Promise<readonly Suggestion[]> {
-  const liveVersions = await fetchDcosVersionsOfMasters(ctx)
+  const liveDcosVersions = await fetchDcosVersionsOfMasters(ctx)
   const isSuitable = (candidate: AssessedBackup) =>
     candidate.signed.by === 'trusted' &&
     !lacksRequiredEncryption(ctx.file, candidate.manifest) &&
-    mayBeRestorable(assessBackup(candidate, { running: liveVersions }), kind)
+    mayBeRestorable(assessBackup(candidate, { running: liveDcosVersions }), kind)
   const searchCriteria = { kind, failedBackup: damagedBackup ?? namedBackup, isSuitable }
   const currentStoreName = getStoreName(ctx)
   const searchResults = await Promise.all(
-    [currentStoreName, ...listStoreNames(ctx).filter(storeName => storeName !== currentStoreName)].map(store =>
-      searchStore(getContextForStore(ctx, store), searchCriteria, store !== currentStoreName).catch(
+    [currentStoreName, ...listStoreNames(ctx).filter(storeName => storeName !== currentStoreName)].map(storeName =>
+      searchStore(getContextForStore(ctx, storeName), searchCriteria, storeName !== currentStoreName).catch(
         (error: unknown): StoreSearchResult => ({
-          store,
+          store: storeName,
           hasCopy: false,
           candidates: [],
-          failure: errorMessage(error),
+          readFailureMessage: errorMessage(error),
         }),
       ),
     ),
@@ -108,22 +108,22 @@ export async function findRestoreAlternatives(
   ]
   return [
     ...(suggestions.length > 0 ? suggestions : ['there is no other good backup that this can be restored from']),
-    ...searchResults.flatMap(({ store, failure }) =>
-      failure ? `store ${store} may have one, but can't be read: ${failure}` : [],
+    ...searchResults.flatMap(({ store, readFailureMessage }) =>
+      readFailureMessage ? `store ${store} may have one, but can't be read: ${readFailureMessage}` : [],
     ),
   ]
 }
 
 async function searchStore(ctx: ClusterContext, criteria: Search, isOtherStore: boolean): Promise<StoreSearchResult> {
-  const store = getStoreName(ctx)
+  const storeName = getStoreName(ctx)
   const catalog = await withStoreTimeLimit(getBackupCatalog(ctx))
   const isCandidate = (entry: AssessedBackup) => entry.backup !== criteria.failedBackup && criteria.isSuitable(entry)
   const { newest, passedOver } = await findNewestGoodBackup(catalog, isCandidate)
   const flawedBackup = passedOver.flatMap(({ assessed }) => assessed ?? []).find(isCandidate)
   return {
-    store,
+    store: storeName,
     hasCopy: isOtherStore && (await hasIntactCopy(ctx, catalog, criteria)),
-    candidates: [newest, flawedBackup].flatMap(backup => (backup ? { store, backup } : [])),
+    candidates: [newest, flawedBackup].flatMap(backup => (backup ? { store: storeName, backup } : [])),
   }
 }
 
@@ -136,10 +136,10 @@ async function hasIntactCopy(
   catalog: BackupCatalog,
   { kind, failedBackup, isSuitable }: Search,
 ): Promise<boolean> {
-  const copy = failedBackup === undefined ? undefined : await catalog.get(failedBackup)
-  if (copy?.kind !== 'whole' || !isSuitable(copy)) return false
-  const objects = getObjectsForRestore(copy.manifest, kind)
-  return (await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, copy.manifest, objects)).length === 0
+  const backupCopy = failedBackup === undefined ? undefined : await catalog.get(failedBackup)
+  if (backupCopy?.kind !== 'whole' || !isSuitable(backupCopy)) return false
+  const objects = getObjectsForRestore(backupCopy.manifest, kind)
+  return (await findDamagedObjects(await ctx.store(), ctx.file.cluster.name, backupCopy.manifest, objects)).length === 0
 }
 
 /**

@@ -41,9 +41,9 @@ export async function explainRestoreFailure(
     : withRestoreAlternatives(ctx, attempt, damageError(manifest, damaged, error), manifest.backup)
 }
 
-const damageError = ({ backup }: Manifest, objects: readonly DamagedObject[], cause?: unknown): DcosctlError =>
+const damageError = ({ backup }: Manifest, damagedObjects: readonly DamagedObject[], cause?: unknown): DcosctlError =>
   new DcosctlError('REFUSED', {
-    what: `Backup ${backup} is damaged: ${objects.map(formatDamagedObject).join(', ')}.`,
+    what: `Backup ${backup} is damaged: ${damagedObjects.map(formatDamagedObject).join(', ')}.`,
     state: 'Nothing was changed.',
     next: [suggest`see whether more of it is damaged:  dcosctl backup verify ${backup}`],
     cause,
@@ -60,12 +60,12 @@ export async function checkBackupRestorable(
   attempt: RestoreAttempt,
   manifest: Manifest,
 ): Promise<readonly string[]> {
-  const isEmpty = isBackupOfEmptyTree(manifest)
+  const isEmptyBackup = isBackupOfEmptyTree(manifest)
   const emptyTreeWarning = `${manifest.backup} ${emptyTreeText}. It may have been taken after the loss.`
-  if (isEmpty && attempt.kind === 'zookeeper')
+  if (isEmptyBackup && attempt.kind === 'zookeeper')
     throw await withRestoreAlternatives(ctx, attempt, refusedError(emptyTreeWarning), manifest.backup)
-  const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
-  const catalog = await ignoreMissing(getBackupCatalog(ctx), isDenied)
+  const isAccessDenied = (error: unknown) => error instanceof StoreError && error.kind === 'denied'
+  const catalog = await ignoreMissing(getBackupCatalog(ctx), isAccessDenied)
   const catalogEntry = await catalog?.get(manifest.backup)
   if (!catalog || catalogEntry?.kind !== 'whole') return []
   const { kind } = attempt
@@ -81,7 +81,7 @@ export async function checkBackupRestorable(
     error => error instanceof StoreError,
   )
   return omitFalse(
-    isEmpty && emptyTreeWarning,
+    isEmptyBackup && emptyTreeWarning,
     ...(shrinkages ?? []).map(shrinkage => toStoredSuggestion(formatShrinkWarning(manifest.backup, shrinkage))),
     catalogEntry.problem?.kind === 'damaged' && `The backup is damaged: ${catalogEntry.problem.why}.`,
     catalogEntry.misdated !== undefined && 'The time in the name of the backup is wrong. See:  dcosctl backup list',
@@ -97,7 +97,7 @@ export async function checkBackupRestorable(
 /** True if the error could come from a damaged backup. Cluster errors have their own types. */
 function mayBeDamage(error: unknown): boolean {
   if (error instanceof WrongIdentityError) return true
-  if (error instanceof StoreError) return error.trouble === 'not-found' || error.trouble === 'damaged'
+  if (error instanceof StoreError) return error.kind === 'not-found' || error.kind === 'damaged'
   if (error instanceof DcosctlError) return error.cause !== undefined
   return !(error instanceof Error && toUserFacingError(error) instanceof DcosctlError)
 }

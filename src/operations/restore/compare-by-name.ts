@@ -15,7 +15,7 @@ export interface NamedDifferences {
 export function compareByName<T>(
   backupByName: ReadonlyMap<string, T>,
   liveByName: ReadonlyMap<string, T>,
-  isSame: (a: T, b: T) => boolean = Object.is,
+  isSame: (backupValue: T, liveValue: T) => boolean = Object.is,
 ): NamedDifferences {
   const addedNames: string[] = []
   const changedNames: string[] = []

@@ -28,13 +28,13 @@ export const describeOtherClusterRisk = (otherCluster: string, ownCluster: strin
  */
 export async function openBackupsOfOtherCluster(
   ctx: ClusterContext,
-  name: string,
+  otherClusterName: string,
   backupName: string,
   { scope, into }: Pick<RestoreOptions, 'scope' | 'into'>,
 ): Promise<ClusterContext> {
   const { kind } = scope
   const { hasIdentityInTree } = getRestoreStrategyForClusterKind(ctx)
-  if (!nodeNamePattern.test(name) || name === ctx.file.cluster.name)
+  if (!nodeNamePattern.test(otherClusterName) || otherClusterName === ctx.file.cluster.name)
     throw usageError('--from takes the name of another cluster.', 'for a backup of this one, leave it out')
   if (kind !== 'path' && (kind !== 'zookeeper' || hasIdentityInTree))
     throw usageError(
@@ -42,9 +42,9 @@ export async function openBackupsOfOtherCluster(
       suggest`restore a part of ZooKeeper:  --only path:/PATH`,
     )
   if (scope.kind === 'path' && hasIdentityInTree) refuseIdentityZnodes(into ?? scope.path, ctx.file.cluster.name)
-  const otherCtx = getContextForOtherCluster(ctx, name)
-  const id = await findClusterId(await otherCtx.store(), name, backupName)
-  return { ...otherCtx, file: { ...otherCtx.file, cluster: { ...otherCtx.file.cluster, name, id } } }
+  const otherCtx = getContextForOtherCluster(ctx, otherClusterName)
+  const id = await findClusterId(await otherCtx.store(), otherClusterName, backupName)
+  return { ...otherCtx, file: { ...otherCtx.file, cluster: { ...otherCtx.file.cluster, name: otherClusterName, id } } }
 }
 
 /** The znodes that say which cluster of DC/OS this is, which masters it has, and whose tasks run on it. */
@@ -56,8 +56,8 @@ const identityZnodes: readonly string[] = [
   '/metronome/state/framework-id',
 ]
 
-function refuseIdentityZnodes(destination: string, clusterName: string): void {
-  const targetPath = destination.replace(/(?<=.)\/$/, '')
+function refuseIdentityZnodes(destinationPath: string, clusterName: string): void {
+  const targetPath = destinationPath.replace(/(?<=.)\/$/, '')
   const affectedPaths = identityZnodes.filter(path => isAtOrBelow(path, targetPath) || isAtOrBelow(targetPath, path))
   if (affectedPaths.length === 0) return
   throw usageError(

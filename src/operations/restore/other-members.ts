@@ -22,15 +22,15 @@ const formatPlace = (members: Members = [], connect: ClusterFile['connect']): st
 export const isBackupFromOtherMembers = (manifest: Manifest, { members, connect }: ClusterFile): boolean =>
   identify(getEnsembleMembers(manifest), parseBackupConnectionString(manifest)) !== identify(members, connect)
 
-export function withDifferentEnsembleWarning(plan: DcosPlan, backup: Manifest, file: ClusterFile): DcosPlan {
-  if (!isBackupFromOtherMembers(backup, file)) return plan
-  const [backupChroot, current] = [getBackupChroot(backup), getChroot(file)].map(formatChroot)
+export function withDifferentEnsembleWarning(plan: DcosPlan, manifest: Manifest, file: ClusterFile): DcosPlan {
+  if (!isBackupFromOtherMembers(manifest, file)) return plan
+  const [backupChroot, current] = [getBackupChroot(manifest), getChroot(file)].map(formatChroot)
   return {
     ...plan,
     summary: {
       title: 'The backup is from other members',
       lines: [
-        `taken from: ${formatPlace(getEnsembleMembers(backup), parseBackupConnectionString(backup)) || 'DC/OS'}`,
+        `taken from: ${formatPlace(getEnsembleMembers(manifest), parseBackupConnectionString(manifest)) || 'DC/OS'}`,
         `restored into: ${formatPlace(file.masters, file.connect)}`,
         ...(backupChroot === current ? [] : [`paths were below ${backupChroot}, and are restored below ${current}`]),
         ...(plan.summary?.lines ?? []),

@@ -30,14 +30,14 @@ export function describeWhatIsNotRestored(
 
 /** Returns where the run has saved the IAM database, if it has. */
 export function describeSavedIamDatabase({ plan, steps, run }: RunState): readonly string[] {
-  const lines: string[] = []
+  const savedDumpNotes: string[] = []
   visitPlan(plan, {
     step({ id, action }) {
       if (action.do !== 'save-iam' || !('node' in action) || steps.get(id)?.is !== 'finished') return
-      lines.push(
+      savedDumpNotes.push(
         `The previous IAM database is in ${getSavedIamDumpPath(run)} on ${action.node}. It holds password hashes and the key that signs login tokens, so delete it when you are done.`,
       )
     },
   })
-  return lines
+  return savedDumpNotes
 }

@@ -23,20 +23,20 @@ export const planMarathonRestore: RestorePlanner = async (ctx, manifest, options
   const wanted = appsInGroup(backedUpState, groupId)
   if (wanted.length === 0) throw emptyGroupError(manifest.backup, backedUpState, groupId)
   const { cluster } = ctx.file
-  const groups = planGroupChanges({ ...backedUpState, apps: wanted }, liveState, options.how, groupId)
-  const settings = withEnforceRoleOfGroups(liveState.settings, groups.before)
+  const groupChanges = planGroupChanges({ ...backedUpState, apps: wanted }, liveState, options.how, groupId)
+  const settings = withEnforceRoleOfGroups(liveState.settings, groupChanges.before)
   const comparisons = compareApps(wanted, appsInGroup(liveState, groupId), settings)
   const targetKind = wanted.find(({ id }) => id === groupId)?.kind ?? 'group'
   return buildDeployAppsPlan(comparisons, {
     cluster,
     mode: options.how,
-    accepted: options.accepted,
+    risks: options.accepted,
     timeouts: getGateTimeouts(ctx.file),
     runbook: 'restore-marathon',
     title: `Restore ${groupId === '/' ? 'all Marathon apps' : `the Marathon ${targetKind} ${groupId}`} on ${cluster.name} from ${manifest.backup} (${options.how})`,
-    origin: 'the backup',
-    sourceOf: () => source,
-    groups,
+    sourceLabel: 'the backup',
+    getSource: () => source,
+    groups: groupChanges,
     remarks: predictMarathonRejections(selectAppsToDeploy(wanted, comparisons, options.how), liveState.apps, settings),
   })
 }

@@ -122,11 +122,11 @@ export async function planRestoreFromRequest(
       `--skip-counters-above can't be used with --only ${scope.kind}.`,
       suggest`see:  dcosctl restore --help`,
     )
-  const at = from.at === null ? undefined : parseAtFlag(from.at)
+  const restorePoint = from.at === null ? undefined : parseAtFlag(from.at)
   const node = from.node ?? undefined
   const options = {
     scope,
-    at,
+    at: restorePoint,
     into: from.into ?? undefined,
     how: from.how,
     skipCountersAbove,
@@ -148,44 +148,44 @@ export async function planRestoreFromRequest(
   const request = { ...from, backup: from.backup }
   if (otherCluster === undefined) return planFromBackup(ctx, ctx, request, options)
   const ownerContext = await openBackupsOfOtherCluster(ctx, otherCluster, from.backup, options)
-  const accepted = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], acceptedRisks)
+  const acceptances = requireAccepted([describeOtherClusterRisk(otherCluster, ctx.file.cluster.name)], acceptedRisks)
   const plan = await planFromBackup(getContextForOtherCluster(ctx, otherCluster), ownerContext, request, options).catch(
     (error: unknown) => {
       throw adaptSuggestionsToOtherCluster(error, otherCluster)
     },
   )
-  return { ...plan, accepted: [...accepted, ...plan.accepted] }
+  return { ...plan, accepted: [...acceptances, ...plan.accepted] }
 }
 
 /** @param ownerContext the context of the cluster that the backup is of */
 async function planFromBackup(
   ctx: ClusterContext,
-  ownerContext: ClusterContext,
+  backupOwnerContext: ClusterContext,
   request: RestoreRequest & { readonly backup: string },
   options: RestoreOptions,
 ): Promise<DcosPlan> {
   const { scope, accepted: acceptedRisks } = options
   const attempt = toRestoreAttempt(request)
-  const { manifest: backup, accepted } = await loadTrustedBackup(ownerContext, request.backup, acceptedRisks, {
+  const { manifest: backup, accepted } = await loadTrustedBackup(backupOwnerContext, request.backup, acceptedRisks, {
     lacksAgeKey: options.identity === undefined,
   }).catch(async (error: unknown) => {
     const failure = listCopyStoreNames(ctx).length > 0 ? toUserFacingError(error) : error
-    throw failure instanceof DcosctlError ? await withRestoreAlternatives(ownerContext, attempt, failure) : error
+    throw failure instanceof DcosctlError ? await withRestoreAlternatives(backupOwnerContext, attempt, failure) : error
   })
-  const doubts = await checkBackupRestorable(ownerContext, attempt, backup)
-  const plannerRisks = acceptedRisks.filter(({ what }) => scope.kind === 'iam' && what === unsavedIamAcceptFlagValue)
-  const planner = getRestoreStrategyForClusterKind(ctx).planners?.[scope.kind] ?? restorePlanners[scope.kind]
+  const warnings = await checkBackupRestorable(backupOwnerContext, attempt, backup)
+  const iamAcceptances = acceptedRisks.filter(({ what }) => scope.kind === 'iam' && what === unsavedIamAcceptFlagValue)
+  const planner = getRestoreStrategyForClusterKind(ctx).plannerOverrides?.[scope.kind] ?? restorePlanners[scope.kind]
   const basePlan = await planner(ctx, backup, {
     ...options,
-    accepted: [...accepted, ...plannerRisks],
+    accepted: [...accepted, ...iamAcceptances],
     acceptedRisks,
     forApplications: request,
   }).catch(async (error: unknown) => {
-    throw await explainRestoreFailure(ownerContext, attempt, backup, error)
+    throw await explainRestoreFailure(backupOwnerContext, attempt, backup, error)
   })
-  const notRestoredNotes = ownerContext === ctx ? describeWhatIsNotRestored(backup, scope.kind, request) : []
+  const notRestoredNotes = backupOwnerContext === ctx ? describeWhatIsNotRestored(backup, scope.kind, request) : []
   const reportNotes = [...(basePlan.reportNotes ?? []), ...notRestoredNotes.map(toStoredSuggestion)]
-  const plan = { ...basePlan, notes: [...doubts, ...basePlan.notes], ...(reportNotes.length > 0 && { reportNotes }) }
+  const plan = { ...basePlan, notes: [...warnings, ...basePlan.notes], ...(reportNotes.length > 0 && { reportNotes }) }
   return { ...withDifferentEnsembleWarning(plan, backup, ctx.file), madeFrom: { ...request, backup: backup.backup } }
 }
 
@@ -215,11 +215,11 @@ async function planRebuildFromOtherMasters(
     ...(ctx.file.masters.length > 2 ? [formatManualRebuild(node)] : []),
   )
   rejectInapplicableRestoreOptions(options, ['at', 'into'])
-  const masters = listMasterNames(ctx)
-  if (!masters.includes(node))
+  const masterNames = listMasterNames(ctx)
+  if (!masterNames.includes(node))
     throw refusedError(
       `There is no ${getMasterOrMemberNoun(ctx)} ${node} in ${ctx.file.cluster.name}.`,
-      `one of these:  ${masters.join(', ')}`,
+      `one of these:  ${masterNames.join(', ')}`,
     )
   const plan = await planRebuild(ctx, node, accepted)
   if (backupName === null) return plan

@@ -16,16 +16,16 @@ export interface Risk {
  * @throws DcosctlError REFUSED with all risks that are not accepted yet
  */
 export function requireAccepted(risks: readonly Risk[], accepted: readonly AcceptedRisk[]): readonly AcceptedRisk[] {
-  const openRisks = risks.filter(({ name }) => !isAccepted(accepted, name))
-  if (openRisks.length === 0) return accepted.filter(({ what }) => risks.some(({ name }) => name === what))
-  throw risksNotAcceptedError(openRisks, accepted)
+  const unacceptedRisks = risks.filter(({ name }) => !isAccepted(accepted, name))
+  if (unacceptedRisks.length === 0) return accepted.filter(({ what }) => risks.some(({ name }) => name === what))
+  throw risksNotAcceptedError(unacceptedRisks, accepted)
 }
 
 export function risksNotAcceptedError(openRisks: readonly Risk[], accepted: readonly AcceptedRisk[]): DcosctlError {
-  const names = [...new Set(openRisks.map(({ name }) => name))]
-  const acceptFlags = names.map(name => shell`--accept ${name}`)
+  const riskNames = [...new Set(openRisks.map(({ name }) => name))]
+  const acceptFlags = riskNames.map(name => shell`--accept ${name}`)
   return refusedError(
     openRisks.map(({ description }) => description),
     suggest`if you accept that, add:  ${acceptFlags} ${accepted.length === 0 ? shell`--reason '…'` : []}`,
-  ).withMissingFlags(...names.map(value => ({ name: 'accept', value })))
+  ).withMissingFlags(...riskNames.map(riskName => ({ name: 'accept', value: riskName })))
 }

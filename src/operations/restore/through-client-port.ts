@@ -39,7 +39,7 @@ export const planPathRestoreBelowChroot: RestorePlanner = withServersShown(
 
 /** Plans `--only zookeeper` as a restore of the path `/`. Running servers can't be given other files this way. */
 export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
-  (top = []) =>
+  (topZnodes = []) =>
     async (ctx, manifest, options) => {
       rejectInapplicableRestoreOptions(options, ['into', 'node'])
       const pathCommand = shell`dcosctl restore ${manifest.backup} --only path:`
@@ -50,9 +50,9 @@ export const planRestoreIntoEmptyEnsemble: RestorePlanner = withServersShown(
           `${manifest.backup} holds what was below ${formatChroot(backedUp)}, and ${ctx.file.cluster.name} now begins at ${formatChroot(currentChroot)}.`,
           ...suggestRestoresBetweenChroots(pathCommand, backedUp, currentChroot, options.otherCluster !== undefined),
         )
-      if (top.length > 0)
+      if (topZnodes.length > 0)
         throw refusedError(
-          `Through the client port, all of ZooKeeper is restored only into an empty ensemble, and this one has ${formatShortList(top.map(toPrintableLine))}.`,
+          `Through the client port, all of ZooKeeper is restored only into an empty ensemble, and this one has ${formatShortList(topZnodes.map(toPrintableLine))}.`,
           suggest`if a restore was interrupted, see how to go on:  dcosctl status`,
           suggest`create what is missing:  ${pathCommand}/ --plan`,
           suggest`or also undo what has changed since:  ${pathCommand}/ --how mirror --plan`,

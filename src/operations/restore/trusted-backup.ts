@@ -19,7 +19,7 @@ export const unsavedIamAcceptFlagValue = 'unsaved-iam'
 
 const trustRisks = ['unsigned-backup', 'unknown-signer', 'bad-signature', 'plain-backup']
 
-export const isBackupTrustRisk = (name: string): boolean => trustRisks.includes(name)
+export const isBackupTrustRisk = (riskName: string): boolean => trustRisks.includes(riskName)
 
 export const acceptableRisks = [
   ...trustRisks,
@@ -34,7 +34,7 @@ export const acceptableRisks = [
  * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.
  */
 export function formatUnknownAcceptValueWarning(acceptValues: readonly string[]): string | undefined {
-  const unknownNames = acceptValues.filter(name => !acceptableRisks.includes(name))
+  const unknownNames = acceptValues.filter(riskName => !acceptableRisks.includes(riskName))
   if (unknownNames.length === 0) return undefined
   return `There is no risk called ${unknownNames.join(' or ')}: this --accept has no effect. Risks are ${acceptableRisks.join(', ')}.`
 }
@@ -58,25 +58,25 @@ export async function loadTrustedBackup(
   const { cluster } = ctx.file
   const store = await ctx.store()
   const manifest = await loadBackupManifest(ctx, await passOverEmptyBackups(ctx, backupName))
-  const signature = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
+  const signatureStatus = await checkBackupSignature(store, cluster.name, manifest, await ctx.signing.trusted())
   const risks = [
-    ...getSignatureRisks(signature),
+    ...getSignatureRisks(signatureStatus),
     ...(lacksRequiredEncryption(ctx.file, manifest) ? [unencryptedRisk] : []),
   ]
-  const openRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
-  if (openRisks.length === 0)
+  const unacceptedRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
+  if (unacceptedRisks.length === 0)
     return { manifest, accepted: acceptedRisks.filter(({ what }) => risks.some(({ name }) => name === what)) }
-  const acceptFlags = openRisks.map(({ name }) => shell`--accept ${name}`)
+  const acceptFlags = unacceptedRisks.map(({ name }) => shell`--accept ${name}`)
   const refusal = new DcosctlError('REFUSED', {
-    what: `${manifest.backup} can't be trusted: ${openRisks.map(({ description }) => description).join('; ')}.`,
+    what: `${manifest.backup} can't be trusted: ${unacceptedRisks.map(({ description }) => description).join('; ')}.`,
     state: `Nothing was changed. Anybody who can write to ${store.where} can make or change backups there.`,
     next: [
-      ...(signature.by === 'trusted'
+      ...(signatureStatus.by === 'trusted'
         ? []
         : [suggest`if you know that it is yours, sign it:  dcosctl backup sign ${manifest.backup} --reason '…'`]),
       suggest`or accept it this once:  ${acceptFlags} --reason '…'`,
     ],
-    missingFlags: openRisks.map(({ name }) => ({ name: 'accept', value: name })),
+    missingFlags: unacceptedRisks.map(({ name }) => ({ name: 'accept', value: name })),
   })
   throw lacksAgeKey && manifest.encryption !== 'none'
     ? mergeRefusals(refusal, missingAgeKeyError(manifest.backup))
@@ -85,8 +85,8 @@ export async function loadTrustedBackup(
 
 function getSignatureRisks(signatureStatus: SignatureStatus): readonly Risk[] {
   if (signatureStatus.by === 'trusted') return []
-  const name = signatureStatus.by === 'nobody' ? 'unsigned-backup' : signatureStatus.by
-  return [{ name, description: `it is ${formatSignatureStatus(signatureStatus)}` }]
+  const riskName = signatureStatus.by === 'nobody' ? 'unsigned-backup' : signatureStatus.by
+  return [{ name: riskName, description: `it is ${formatSignatureStatus(signatureStatus)}` }]
 }
 
 const unencryptedRisk: Risk = {

@@ -47,10 +47,10 @@ export const backUpAfterMastersUpgradedHandler: ActionHandler<'take-second-backu
     if (earlier !== undefined) {
       const storeLookups = await findBackupInStores(storeContexts, earlier)
       const existingCopy = storeLookups.find(isCommitted)
-      if (existingCopy) return checkBackup(ctx, await existingCopy.place.store(), earlier)
+      if (existingCopy) return checkBackup(ctx, await existingCopy.storeCtx.store(), earlier)
       // Delete what the earlier attempt wrote. Ignore failures, because prune deletes incomplete backups later.
-      for (const { place } of storeLookups.filter(({ found }) => found))
-        await deleteIncompleteBackup(await place.store(), getBackupFolder(ctx.file.cluster, earlier)).catch(() => {})
+      for (const { storeCtx } of storeLookups.filter(({ found }) => found))
+        await deleteIncompleteBackup(await storeCtx.store(), getBackupFolder(ctx.file.cluster, earlier)).catch(() => {})
     }
     const storeFailures: string[] = []
     for (const storeCtx of storeContexts) {
@@ -100,11 +100,11 @@ async function takeBackupIn(
 ): Promise<string> {
   const store = await ctx.store()
   const backupAction = await planFreshBackup(ctx, { ...action, store: store.where })
-  const name = createRunName(await getSkewCorrectedBackupTime(ctx), randomBytes(2).toString('hex'))
-  await stepContext.recordName?.(name)
-  if (ctx.copy) await recordPendingCopyToMainStore(ctx, name)
-  await withRecordingOfWrittenBackup(takeBackupHandler).perform(backupAction, ctx, { ...stepContext, run: name })
-  return checkBackup(ctx, store, name)
+  const backupName = createRunName(await getSkewCorrectedBackupTime(ctx), randomBytes(2).toString('hex'))
+  await stepContext.recordName?.(backupName)
+  if (ctx.copy) await recordPendingCopyToMainStore(ctx, backupName)
+  await withRecordingOfWrittenBackup(takeBackupHandler).perform(backupAction, ctx, { ...stepContext, run: backupName })
+  return checkBackup(ctx, store, backupName)
 }
 
 /**
@@ -115,7 +115,7 @@ const getRecordedName = (stepContext: StepContext, stepId: PartId): string | und
   runNameSchema.optional().parse(stepContext.nameOf?.(stepId))
 
 interface StoreLookup {
-  readonly place: ClusterContext
+  readonly storeCtx: ClusterContext
   /** The result of reading the manifest; missing if the store failed. */
   readonly found?: Awaited<ReturnType<typeof readManifest>>
   readonly error?: StoreError
@@ -126,12 +126,12 @@ const isCommitted = ({ found }: StoreLookup): boolean => found !== undefined && 
 /** Looks in one store after the other, until one has the backup. */
 async function findBackupInStores(contexts: readonly ClusterContext[], name: string): Promise<readonly StoreLookup[]> {
   const lookups: StoreLookup[] = []
-  for (const place of contexts) {
+  for (const storeCtx of contexts) {
     try {
-      lookups.push({ place, found: await readManifest(await place.store(), place.file.cluster.name, name) })
+      lookups.push({ storeCtx, found: await readManifest(await storeCtx.store(), storeCtx.file.cluster.name, name) })
     } catch (error) {
       if (!(error instanceof StoreError)) throw error
-      lookups.push({ place, error })
+      lookups.push({ storeCtx, error })
     }
     if (lookups.some(isCommitted)) break
   }
@@ -174,19 +174,19 @@ export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
     const name = takenBy === undefined ? stepContext.run : getRecordedName(stepContext, takenBy)
     if (name === undefined) return noBackupMessage
     const lookups = await findBackupInStores([ctx, ...contextsForStores(ctx, takenBy === undefined ? [] : to)], name)
-    const { place = ctx, found } = lookups.find(isCommitted) ?? {}
+    const { storeCtx = ctx, found } = lookups.find(isCommitted) ?? {}
     if (!found) {
-      const error = lookups.find(lookup => lookup.error)?.error
-      if (!error && takenBy !== undefined) return noBackupMessage
-      throw error ?? new OperationError(`${name} is not in the store`)
+      const storeError = lookups.find(lookup => lookup.error)?.error
+      if (!storeError && takenBy !== undefined) return noBackupMessage
+      throw storeError ?? new OperationError(`${name} is not in the store`)
     }
     if (!('manifest' in found)) throw new OperationError(`${name} can't be read: ${found.problem}`)
     const copyResults = [
-      ...(place === ctx ? [] : await copyToMain(place, found.manifest)),
-      ...(await copyNewBackup(place, found.manifest, to)),
+      ...(storeCtx === ctx ? [] : await copyToMain(storeCtx, found.manifest)),
+      ...(await copyNewBackup(storeCtx, found.manifest, to)),
     ]
     const { what } = describeFailedCopies(copyResults)
-    if (what.length > 0) throw new OperationError([...what, `It is in ${getStoreName(place)}.`].join(' '))
+    if (what.length > 0) throw new OperationError([...what, `It is in ${getStoreName(storeCtx)}.`].join(' '))
     return `backup ${name}`
   },
 }
@@ -195,9 +195,9 @@ export const copyUpgradeBackupToStoresHandler: ActionHandler<'copy-backup'> = {
  * Copies a backup from a fallback store to the main store. The main store failed a moment ago, so it is tested first.
  */
 async function copyToMain(sourceContext: ClusterContext, manifest: Manifest): Promise<readonly BackupCopyResult[]> {
-  const error = await probeStore(getContextForStore(sourceContext, mainStoreName))
-  return error
-    ? [{ ...toFailedCopyResult(mainStoreName, error), backup: manifest.backup }]
+  const storeError = await probeStore(getContextForStore(sourceContext, mainStoreName))
+  return storeError
+    ? [{ ...toFailedCopyResult(mainStoreName, storeError), backup: manifest.backup }]
     : copyNewBackup(sourceContext, manifest, [mainStoreName])
 }
 

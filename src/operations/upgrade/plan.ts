@@ -54,17 +54,17 @@ export async function planUpgrade(ctx: ClusterContext, flags: UpgradeFlags, oper
   const script = await fetchUpgradeScript(ctx, facts.masters[0]?.name ?? '', scriptUrl, flags.to)
   const scriptRisks = checkScript(facts, script, flags, operatorName)
   const isUpgraded = (version: string | undefined): boolean => version === script.to && script.from !== script.to
-  const stopped = facts.agents.filter(({ version }) => !isUpgraded(version))
-  const taskLoss = await planTaskLoss(ctx, { stopped, reinstalls: true }, flags, operatorName)
+  const agentsToStop = facts.agents.filter(({ version }) => !isUpgraded(version))
+  const taskLossPlan = await planTaskLoss(ctx, { stopped: agentsToStop, reinstalls: true }, flags, operatorName)
   const plan = buildUpgradePlan(facts, {
     script,
     backup: planBackupBeforeChange(facts, { store: store.where, encryption: file.encryption ?? 'none' }),
     copies: listCopyStoreNames(ctx),
     agents: { ...file.upgrade.agents, soak: durationToSeconds(file.upgrade.agents.soak) },
     timeouts: getGateTimeouts(file),
-    accepted: [...scriptRisks, ...taskLoss.accepted],
-    tasks: taskLoss.tasks,
-    inMaintenance: (await findAgentsInMaintenance(ctx)).map(({ node }) => node),
+    accepted: [...scriptRisks, ...taskLossPlan.accepted],
+    taskFacts: taskLossPlan.tasks,
+    skippedAgents: (await findAgentsInMaintenance(ctx)).map(({ node }) => node),
     unreachable: await findUnreachableIds(ctx),
     ...(!flags.withoutBundle && (await findBundleToServe(ctx, facts, script))),
   })
@@ -90,7 +90,7 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
   const url = getScriptUrl(ctx, flags)
   if (!webUrlSchema.safeParse(url).success) throw usageError(`${redactUrl(url)} is not an http or https URL.`)
   const masters = listMasterNames(ctx)
-  const [agents, store, script] = await Promise.all([
+  const [agents, store, upgradeScript] = await Promise.all([
     discoverAgents(ctx),
     ctx.store(),
     queryNodesUntilOneAnswers(masters, node => fetchUpgradeScript(ctx, node, url, flags.to)).catch((error: unknown) => {
@@ -98,7 +98,7 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     }),
   ])
   const notes: string[] = []
-  checkUpgradePath(script.from, script.to, (riskName, refusalMessage) => {
+  checkUpgradePath(upgradeScript.from, upgradeScript.to, (riskName, refusalMessage) => {
     notes.push(`${refusalMessage} The upgrade will need --accept ${riskName}.`)
     return { what: riskName, by: '', reason: '' }
   })
@@ -107,7 +107,7 @@ export async function planUpgradeRehearsal(ctx: ClusterContext, flags: UpgradeFl
     cluster: ctx.file.cluster,
     masters,
     agents: agentNames,
-    script,
+    script: upgradeScript,
     store: store.where,
     notes,
     acceptsTaskLoss: flags.accept?.includes(taskLossRisk) === true,
@@ -154,8 +154,8 @@ async function fetchUpgradeScript(
   if (to !== undefined && to !== versions.to) throw refusedError(`The script upgrades to ${versions.to}, not to ${to}.`)
   const pinnedScript = { url, sha256: sha256Hex(scriptText), ...versions }
   if (versions.from !== versions.to) return pinnedScript
-  const packages = hashUpgradeScriptPackageIds(scriptText)
-  if (packages !== undefined) return { ...pinnedScript, packages }
+  const packagesHash = hashUpgradeScriptPackageIds(scriptText)
+  if (packagesHash !== undefined) return { ...pinnedScript, packages: packagesHash }
   throw refusedError(
     `${url} installs a new configuration of ${versions.to}, but names no packages: nobody could tell which nodes have it.`,
     'generate it again on the bootstrap node, with --generate-node-upgrade-script',
@@ -179,11 +179,11 @@ function checkScript(
       'generate a script for the version that is running now',
     )
   }
-  const accept = createRiskAcceptanceChecker(flags, operatorName)
+  const acceptRisk = createRiskAcceptanceChecker(flags, operatorName)
   const outageWarning =
     'There is only one master: while it is upgraded, the cluster has no ZooKeeper, no Mesos leader and no Marathon.'
   return [
-    ...checkUpgradePath(script.from, script.to, accept),
-    ...(masters.length === 1 ? [accept('single-master-outage', outageWarning)] : []),
+    ...checkUpgradePath(script.from, script.to, acceptRisk),
+    ...(masters.length === 1 ? [acceptRisk('single-master-outage', outageWarning)] : []),
   ]
 }

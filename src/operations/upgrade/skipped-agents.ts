@@ -15,11 +15,11 @@ import type { NodeName } from '../../plan/types.ts'
 export async function addSkippedAgentsNote(
   ctx: ClusterContext,
   plan: DcosPlan,
-  stillListed: readonly NodeName[] = [],
+  offlineAgents: readonly NodeName[] = [],
 ): Promise<DcosPlan> {
   const lostAgents = (await fetchAgents(ctx)).unreachable > 0 ? await findUnreachableAgents(ctx) : []
-  const skippedNames = [...stillListed, ...lostAgents.filter(({ deactivated }) => deactivated).map(getLostAgentName)]
+  const skippedNames = [...offlineAgents, ...lostAgents.filter(({ deactivated }) => deactivated).map(getLostAgentName)]
   if (skippedNames.length === 0) return plan
-  const note = `Skipped, because out of service and unreachable: ${formatShortList(skippedNames)}.`
-  return { ...addNotes(plan, [changeNote(note)]), reportNotes: [...(plan.reportNotes ?? []), note] }
+  const skippedNote = `Skipped, because out of service and unreachable: ${formatShortList(skippedNames)}.`
+  return { ...addNotes(plan, [changeNote(skippedNote)]), reportNotes: [...(plan.reportNotes ?? []), skippedNote] }
 }

@@ -66,10 +66,10 @@ type Acceptance = Pick<TaskFacts, 'accepted' | 'acceptedFrameworks'> & { readonl
 const riskNames: readonly string[] = [taskLossRisk, laterTaskLossRisk]
 
 function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, operatorName: string): Acceptance {
-  const givenRisks = riskNames.filter(riskName => flags.accept?.includes(riskName))
-  if (endingTasks.length === 0 || (givenRisks.length === 0 && flags.plan && flags.out === undefined))
+  const acceptedRiskNames = riskNames.filter(riskName => flags.accept?.includes(riskName))
+  if (endingTasks.length === 0 || (acceptedRiskNames.length === 0 && flags.plan && flags.out === undefined))
     return { risks: [], accepted: new Map(), acceptedFrameworks: [] }
-  if (givenRisks.length === 0)
+  if (acceptedRiskNames.length === 0)
     throw refusedError(
       `${formatCount(endingTasks.length, 'task')} would end: ${describeTasks(endingTasks).join('; ')}.`,
       suggest`wait until they have finished, or accept their end:  --accept ${taskLossRisk} --reason '…'`,
@@ -77,9 +77,9 @@ function accept(endingTasks: readonly EndingTask[], flags: TaskLossFlags, operat
     ).withMissingFlags(toAcceptFlag(taskLossRisk))
   const tasksByNode = Map.groupBy(endingTasks, ({ node }) => node)
   return {
-    risks: givenRisks.map(riskName => ({ what: riskName, by: operatorName, reason: flags.reason ?? '' })),
+    risks: acceptedRiskNames.map(riskName => ({ what: riskName, by: operatorName, reason: flags.reason ?? '' })),
     accepted: new Map([...tasksByNode].map(([node, group]) => [node, toTaskIds(group.map(({ task }) => task))])),
-    acceptedFrameworks: givenRisks.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
+    acceptedFrameworks: acceptedRiskNames.includes(laterTaskLossRisk) ? listFrameworkIds(endingTasks) : [],
   }
 }
 

@@ -45,31 +45,31 @@ export const upgradeNodeHandler: ActionHandler<'upgrade-node'> = {
     const { node, role, script } = action
     if ((await probeNodeScriptState(ctx, node, stepContext)).state !== 'running') {
       const oldStatus = await fetchNodeStatus(ctx, node)
-      if (oldStatus.brokenSwap && !stepContext.repairs)
+      if (oldStatus.brokenSwap && !stepContext.mayRepair)
         throw new StepInDoubtError(formatInterruptedInstall(node, oldStatus.brokenSwap), { canRepair: true })
       if (!oldStatus.brokenSwap && isInstalled(oldStatus, script) && oldStatus.isStopped) {
         await startStoppedServices(ctx, node)
         return `${node} runs ${script.to}; its services were stopped, and were started`
       }
     }
-    const label = 'upgrade script'
-    const variables = { base: dcosctlDataDirOnNode, role, ...getDownloadVariables(script) }
-    const scriptText = withVariables(stepContext.repairs ? repairScript : upgradeScript, variables)
-    const result = await runOrReattachNodeScript(ctx, { node, script: scriptText, label }, stepContext)
+    const scriptLabel = 'upgrade script'
+    const scriptVariables = { base: dcosctlDataDirOnNode, role, ...getDownloadVariables(script) }
+    const scriptText = withVariables(stepContext.mayRepair ? repairScript : upgradeScript, scriptVariables)
+    const result = await runOrReattachNodeScript(ctx, { node, script: scriptText, label: scriptLabel }, stepContext)
     const wasInterrupted = result.state === 'lost'
     const status = await (wasInterrupted ? waitForBootRecovery(ctx, node, stepContext) : fetchNodeStatus(ctx, node))
     if (status.brokenSwap) {
-      const repairSuffix = stepContext.repairs ? `. The repair did not succeed.${formatLastScriptOutput(result)}` : ''
+      const repairSuffix = stepContext.mayRepair ? `. The repair did not succeed.${formatLastScriptOutput(result)}` : ''
       throw new StepInDoubtError(formatInterruptedInstall(node, status.brokenSwap) + repairSuffix, { canRepair: true })
     }
     if (wasInterrupted && isInstalled(status, script) && status.isStopped) await startStoppedServices(ctx, node)
     const versionText = `${node} runs ${status.version ?? 'an unknown version'}`
-    const isThere = isInstalled(status, script)
-    if (result.state === 'ended' && result.exit === 0 && isThere) return versionText
-    if (wasInterrupted && isThere) return `${versionText}; its script was interrupted: ${result.reason}`
-    const configNote = status.version === script.to && !isThere ? ' without the new configuration' : ''
+    const isUpgraded = isInstalled(status, script)
+    if (result.state === 'ended' && result.exit === 0 && isUpgraded) return versionText
+    if (wasInterrupted && isUpgraded) return `${versionText}; its script was interrupted: ${result.reason}`
+    const configNote = status.version === script.to && !isUpgraded ? ' without the new configuration' : ''
     throw new OperationError(
-      `${describeScriptFailure(label, result)}, and ${versionText}${configNote}.${formatLastScriptOutput(result)}`,
+      `${describeScriptFailure(scriptLabel, result)}, and ${versionText}${configNote}.${formatLastScriptOutput(result)}`,
     )
   },
 }

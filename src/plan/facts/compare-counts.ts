@@ -28,7 +28,7 @@ const minSightings = 4
 
 export interface ZnodeCountComparison extends MemberComparison {
   /** True if any difference was seen, even an unconfirmed one. */
-  readonly isSuspicious: boolean
+  readonly hasAnyGap: boolean
 }
 
 export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: readonly Voter[]): ZnodeCountComparison {
@@ -58,24 +58,24 @@ export function compareZnodeCounts(rounds: readonly ZnodeCountRound[], voters: r
     allGroups.find(group => allGroups.some(otherGroup => confirmedGap(group, otherGroup) !== undefined)) ?? allGroups[0]
   const outlierGroups = allGroups.flatMap(group => {
     const gap = baseline && confirmedGap(group, baseline)
-    return baseline && gap !== undefined ? [{ members: group.members, text: formatGap(group, baseline, gap) }] : []
+    return baseline && gap !== undefined ? [{ members: group.members, gapText: formatGap(group, baseline, gap) }] : []
   })
-  const isCompared = baseline && (outlierGroups.length > 0 || baseline.members.length > 1 || latest.size === 1)
-  const groups = isCompared ? [baseline, ...outlierGroups].map(({ members }) => members) : []
+  const isConclusive = baseline && (outlierGroups.length > 0 || baseline.members.length > 1 || latest.size === 1)
+  const comparedGroups = isConclusive ? [baseline, ...outlierGroups].map(({ members }) => members) : []
   return {
-    groups,
-    hasMajority: groups.length > 0 && isMajorityGroup(baseline, voters),
-    differences: outlierGroups.map(({ text }) => text),
+    groups: comparedGroups,
+    hasMajority: comparedGroups.length > 0 && isMajorityGroup(baseline, voters),
+    differenceTexts: outlierGroups.map(({ gapText }) => gapText),
     notCompared: [...latest.keys()]
-      .filter(memberName => !groups.flat().includes(memberName))
+      .filter(memberName => !comparedGroups.flat().includes(memberName))
       .map(name => ({ name, reason: 'too many writes to find them at the same zxid' })),
-    isSuspicious: allGroups.some(group => allGroups.some(other => listGroupGaps(group, other).flat().length > 0)),
+    hasAnyGap: allGroups.some(group => allGroups.some(other => listGroupGaps(group, other).flat().length > 0)),
   }
 }
 
 /** Returns how many more znodes `memberA` had than `memberB`, in each round that found them in the same state. */
 function listGaps(rounds: readonly ZnodeCountRound[], memberA: NodeName, memberB: NodeName): readonly number[] {
-  return rounds.flatMap((round, index) => {
+  return rounds.flatMap((round, roundIndex) => {
     const sampleA = round.find(({ name }) => name === memberA)
     const sampleB = round.find(({ name }) => name === memberB)
     if (!sampleA || !sampleB) return []
@@ -86,12 +86,12 @@ function listGaps(rounds: readonly ZnodeCountRound[], memberA: NodeName, memberB
     const isNewLeaderIdle =
       leader && (leader.zxid & 0xffff_ffffn) === 0n && sampleA.zxid <= leader.zxid && sampleB.zxid <= leader.zxid
     const isSettled = ({ name, zxid }: ZnodeCountSample) =>
-      rounds[index - 1]?.some(oldSample => oldSample.name === name && oldSample.zxid === zxid)
+      rounds[roundIndex - 1]?.some(oldSample => oldSample.name === name && oldSample.zxid === zxid)
     return isNewLeaderIdle && (znodeCountGap === 0 || (isSettled(sampleA) && isSettled(sampleB))) ? [znodeCountGap] : []
   })
 }
 
-function formatGap({ members }: MembersWithSameData, otherGroup: MembersWithSameData, gap: number): string {
-  const gapText = `${formatCount(Math.abs(gap), 'znode')} ${gap < 0 ? 'fewer' : 'more'}`
+function formatGap({ members }: MembersWithSameData, otherGroup: MembersWithSameData, znodeCountGap: number): string {
+  const gapText = `${formatCount(Math.abs(znodeCountGap), 'znode')} ${znodeCountGap < 0 ? 'fewer' : 'more'}`
   return `${formatFullList(members)} ${members.length === 1 ? 'has' : 'have'} ${gapText} than ${formatFullList(otherGroup.members)} at the same zxid`
 }

@@ -28,6 +28,6 @@ export function sortByDependencies<T extends ItemWithDependencies>(
     sortedItems.push(item)
   }
   for (const item of items) visitItem(item)
-  const wantedItems = new Set(items)
-  return sortedItems.filter(item => wantedItems.has(item))
+  const requestedItems = new Set(items)
+  return sortedItems.filter(item => requestedItems.has(item))
 }

@@ -63,7 +63,7 @@ export interface EnsembleBackupSources extends Pick<ClusterFacts, 'cluster'> {
   readonly from: NodeName
   readonly orElse: readonly NodeName[]
   /** The members that are in the quorum, and can't be copied. */
-  readonly notCopied?: readonly NodeName[]
+  readonly uncopyableMembers?: readonly NodeName[]
   readonly unavailable: readonly UnavailableMaster[]
 }
 

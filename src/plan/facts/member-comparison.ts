@@ -22,7 +22,7 @@ export interface MemberComparison {
   /** Whether the first group has a majority of the ensemble's voters. */
   readonly hasMajority: boolean
   /** A sentence for each group after the first. */
-  readonly differences: readonly string[]
+  readonly differenceTexts: readonly string[]
   readonly notCompared: readonly UncomparedMember[]
   /** Set if dcosctl has no shell on the members, and so can't repair one. */
   readonly isWithoutShell?: true
@@ -65,8 +65,8 @@ export function sortMembersByAgreement(names: readonly NodeName[], { groups }: M
   return names.toSorted((a, b) => rankMember(a) - rankMember(b))
 }
 
-export const formatDisagreement = ({ differences, hasMajority }: MemberComparison): string =>
-  [...differences, ...(hasMajority ? [] : ['no majority agrees'])].join('; ')
+export const formatDisagreement = ({ differenceTexts, hasMajority }: MemberComparison): string =>
+  [...differenceTexts, ...(hasMajority ? [] : ['no majority agrees'])].join('; ')
 
 export const formatUncomparedMembers = ({ notCompared }: MemberComparison): string =>
   [...Map.groupBy(notCompared, ({ reason }) => reason)]

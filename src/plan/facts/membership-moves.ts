@@ -50,9 +50,9 @@ export function listListsDuring({ before, list }: MembershipMove): readonly Serv
 
 /** Returns the lists with which a server could lead during the move. An observer never does. */
 export function listLeaderLists(move: MembershipMove): readonly ServerList[] {
-  const memberships = [move.before, applyMove(move.before, move)]
-  const voterLists = memberships.flatMap(({ listsByNode }) =>
-    [...listsByNode].flatMap(([node, ownLists]) => ownLists.filter(ownList => isVoter(ownList, node))),
+  const beforeAndAfter = [move.before, applyMove(move.before, move)]
+  const voterLists = beforeAndAfter.flatMap(({ listsByNode }) =>
+    [...listsByNode].flatMap(([node, nodeLists]) => nodeLists.filter(ownList => isVoter(ownList, node))),
   )
   return listListsDuring(move).filter(list => voterLists.some(leaderList => haveSameRoles(leaderList, list)))
 }

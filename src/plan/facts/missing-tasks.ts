@@ -16,9 +16,9 @@ export const listAppsMissingTasks = (apps: readonly AppTaskCountBaseline[]): rea
 /** Returns a line like `/web lacks 2 of 3` for each app that lacks more tasks than before, worst first. */
 export function describeDegradedApps(
   apps: readonly AppTaskCountBaseline[],
-  missingBefore: readonly Missing[],
+  appsMissingTasksBefore: readonly Missing[],
 ): readonly string[] {
-  const oldMissingCountById = new Map(missingBefore.map(({ id, tasks }) => [id, tasks]))
+  const oldMissingCountById = new Map(appsMissingTasksBefore.map(({ id, tasks }) => [id, tasks]))
   return apps
     .filter(app => countMissingTasks(app) > (oldMissingCountById.get(app.id) ?? 0))
     .toSorted((a, b) => countMissingTasks(b) - countMissingTasks(a))

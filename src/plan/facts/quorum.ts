@@ -15,17 +15,17 @@ const listGroups = (voters: readonly Voter[]): readonly (readonly Voter[])[] =>
 
 /** True if these servers have more than half of the weight in more than half of the groups. */
 export function containsQuorum(voters: readonly Voter[], serverNames: readonly NodeName[]): boolean {
-  const groups = listGroups(voters)
-  const majorityGroups = groups.filter(
+  const voterGroups = listGroups(voters)
+  const majorityGroups = voterGroups.filter(
     group => 2 * sumWeights(group.filter(({ name }) => serverNames.includes(name))) > sumWeights(group),
   )
-  return 2 * majorityGroups.length > groups.length
+  return 2 * majorityGroups.length > voterGroups.length
 }
 
-export const hasQuorumWithout = (voters: readonly Voter[], node: NodeName): boolean =>
+export const hasQuorumWithout = (voters: readonly Voter[], excludedNode: NodeName): boolean =>
   containsQuorum(
     voters,
-    voters.map(({ name }) => name).filter(voterName => voterName !== node),
+    voters.map(({ name }) => name).filter(voterName => voterName !== excludedNode),
   )
 
 /** Returns how many voters may fail, whichever they are. */

@@ -6,8 +6,8 @@ import type { ServiceWithLeader } from './facts.ts'
 
 const weight: { readonly [L in ServiceWithLeader]: number } = { zookeeper: 1, marathon: 2, mesos: 4 }
 
-const rank = (services: readonly ServiceWithLeader[]): number =>
-  services.reduce((sum, service) => sum + weight[service], 0)
+const rank = (ledServices: readonly ServiceWithLeader[]): number =>
+  ledServices.reduce((sum, service) => sum + weight[service], 0)
 
 export interface MasterWithLeaderRoles {
   readonly name: NodeName
@@ -24,8 +24,8 @@ export const formatServiceNames = (services: readonly ServiceWithLeader[]): stri
   formatFullList(services.map(service => names[service]))
 
 /** Returns text like `leads nothing` or `leads ZooKeeper and Mesos`. */
-export const describeLeaderRoles = (services: readonly ServiceWithLeader[]): string =>
-  `leads ${formatServiceNames(services) || 'nothing'}`
+export const describeLeaderRoles = (ledServices: readonly ServiceWithLeader[]): string =>
+  `leads ${formatServiceNames(ledServices) || 'nothing'}`
 
 /** Compares names in natural order, so that a2 sorts before a10. */
 export const compareNamesNaturally = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })

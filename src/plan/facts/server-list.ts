@@ -10,18 +10,18 @@ export const listNames = (servers: readonly { readonly name: NodeName }[]): read
 
 export const withoutServer = (list: ServerList, node: NodeName): ServerList => list.filter(({ name }) => name !== node)
 
-export const withServer = (list: ServerList, server: ListedServer): ServerList =>
-  [...withoutServer(list, server.name), server].toSorted((a, b) => a.id - b.id)
+export const withServer = (serverList: ServerList, server: ListedServer): ServerList =>
+  [...withoutServer(serverList, server.name), server].toSorted((a, b) => a.id - b.id)
 
-export const isVoter = (list: ServerList, node: NodeName): boolean => listNames(listVoters(list)).includes(node)
+export const isVoter = (servers: ServerList, node: NodeName): boolean => listNames(listVoters(servers)).includes(node)
 
-export const isQuorum = (list: ServerList, nodes: readonly NodeName[]): boolean =>
-  containsQuorum(listVoters(list), nodes)
+export const isQuorum = (serverList: ServerList, nodes: readonly NodeName[]): boolean =>
+  containsQuorum(listVoters(serverList), nodes)
 
 /** True if clients keep their service while `node` restarts, whichever of these lists the leader has. */
 export function keepsQuorumWithout(lists: readonly ServerList[], nodes: readonly NodeName[], node: NodeName): boolean {
   const remainingNodes = nodes.filter(name => name !== node)
-  return lists.every(list => isQuorum(list, remainingNodes))
+  return lists.every(serverList => isQuorum(serverList, remainingNodes))
 }
 
 /** `doQuorumsOverlap` tries every subset. */

@@ -97,7 +97,7 @@ export const toTaskIds = (tasks: readonly TaskRecord[]): TaskIds =>
   }))
 
 export const includesTask = (taskIds: TaskIds, { id, framework }: TaskRecord): boolean =>
-  taskIds.some(each => each.framework === framework.id && each.ids.includes(id))
+  taskIds.some(frameworkTaskIds => frameworkTaskIds.framework === framework.id && frameworkTaskIds.ids.includes(id))
 
 export const listFrameworkIds = (endingTasks: readonly EndingTask[]): string[] => [
   ...new Set(endingTasks.map(({ task }) => task.framework.id)),

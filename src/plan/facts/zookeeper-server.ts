@@ -15,7 +15,7 @@ export interface ZookeeperServerSettings {
    * parent.
    */
   readonly root: string
-  readonly logRoot: string
+  readonly logDataFolder: string
 }
 
 /** The size limit for one request, unless the server's jute.maxbuffer was changed. */

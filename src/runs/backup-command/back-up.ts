@@ -68,7 +68,7 @@ export async function runBackupCommand(
     return { text: formatPlan(plan, { isVerbose: isVerbose() }), json: toPlanJson(plan), error: undefined }
   }
   const isQuiet = isQuietRun(flags)
-  const notifyOptions = { file, configPath: path, environment, skipBeside: flags.unattended, warn }
+  const notifyOptions = { file, configPath: path, environment, skipIfPreviousRuns: flags.unattended, warn }
   const { result, backup, error } = await backUp(notifyOptions, { ...flags, quiet: isQuiet })
   // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
@@ -76,7 +76,7 @@ export async function runBackupCommand(
       warn(`The numbers for dcosctl check --since could not be saved: ${errorMessage(error)}.`),
     )
   const { text, json } = buildRunReport(result)
-  const copyLines = result.stores.otherStores.map(storeName => `Copied to ${storeName}.`)
+  const copyLines = result.stores.copyTargetStores.map(storeName => `Copied to ${storeName}.`)
   const disagreement = backup && findZookeeperDisagreementInManifest(backup.manifest)
   return {
     text: isQuiet ? '' : [text, ...copyLines].join('\n'),
@@ -114,8 +114,8 @@ async function backUp(
       return hasLostReadLock(firstResult) ? attemptBackup() : firstResult
     })
 
-    const outcome = await assessAndCopyBackup(file, environment, runResult, warn)
-    return { ...outcome, error: await notifier.sendResult(outcome) }
+    const backupOutcome = await assessAndCopyBackup(file, environment, runResult, warn)
+    return { ...backupOutcome, error: await notifier.sendResult(backupOutcome) }
   } catch (error) {
     throw await notifier.sendFailure(toUserFacingError(error))
   } finally {

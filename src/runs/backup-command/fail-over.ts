@@ -19,7 +19,7 @@ export interface StoreFailoverResult {
   /** Other stores that were tried and failed. */
   readonly failedStores: readonly FailedStore[]
   /** The stores that should get a copy. */
-  readonly otherStores: readonly string[]
+  readonly copyTargetStores: readonly string[]
 }
 
 export interface BackupRunResult extends RunResult {
@@ -36,27 +36,27 @@ export async function backUpToFirstWorkingStore(
   storeName: string | undefined,
   takeBackup: (ctx: ClusterContext) => Promise<RunResult>,
 ): Promise<BackupRunResult> {
-  const names = storeName === undefined ? listStoreNames(ctx) : [storeName]
+  const storeNames = storeName === undefined ? listStoreNames(ctx) : [storeName]
   const failedStores: FailedStore[] = []
   const buildFailoverResult = (used: string): StoreFailoverResult => ({
     used,
     failedStores: failedStores.filter(({ name }) => name !== used),
-    otherStores: names.filter(name => name !== used && !failedStores.some(failure => failure.name === name)),
+    copyTargetStores: storeNames.filter(name => name !== used && !failedStores.some(failure => failure.name === name)),
   })
-  let lastAttempt: { readonly result: RunResult; readonly name: string } | undefined
-  for (const name of names.length > 1 ? names : []) {
-    const { trackedCtx, failure } = trackStoreErrors(getContextForStore(ctx, name))
-    let error = await probeStore(trackedCtx)
-    if (!error) {
-      const result = await takeBackup(trackedCtx)
-      error = failure()
-      if (!error || !hasFailedByItself(result)) return { ...result, stores: buildFailoverResult(name) }
-      lastAttempt = { result, name }
+  let lastAttempt: { readonly runResult: RunResult; readonly name: string } | undefined
+  for (const storeName of storeNames.length > 1 ? storeNames : []) {
+    const { trackedCtx, failure } = trackStoreErrors(getContextForStore(ctx, storeName))
+    let storeError = await probeStore(trackedCtx)
+    if (!storeError) {
+      const runResult = await takeBackup(trackedCtx)
+      storeError = failure()
+      if (!storeError || !hasFailedByItself(runResult)) return { ...runResult, stores: buildFailoverResult(storeName) }
+      lastAttempt = { runResult, name: storeName }
     }
-    failedStores.push({ name, reason: errorMessage(error), remedy: findErrorSuggestion(error) })
+    failedStores.push({ name: storeName, reason: errorMessage(storeError), remedy: findErrorSuggestion(storeError) })
   }
-  if (lastAttempt) return { ...lastAttempt.result, stores: buildFailoverResult(lastAttempt.name) }
-  const [firstStoreName = ''] = names
+  if (lastAttempt) return { ...lastAttempt.runResult, stores: buildFailoverResult(lastAttempt.name) }
+  const [firstStoreName = ''] = storeNames
   const runResult = await takeBackup(getContextForStore(ctx, firstStoreName))
   // If the first store has recovered, the others may have too.
   if (runResult.outcome.run === 'finished') failedStores.length = 0

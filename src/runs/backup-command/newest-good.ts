@@ -46,17 +46,17 @@ export const toGoodBackupSummary = ({
 
 /** Returns a sentence about the newest good backup, for the message about a failed one. Pure. */
 export function describeNewestBackup(
-  lookup: NewestBackupLookup,
+  newestLookup: NewestBackupLookup,
   lastHere: GoodBackupSummary | undefined,
   now: Date,
 ): string {
   const ageOf = ({ finished }: GoodBackupSummary) => formatAge(finished, now)
-  if ('unknown' in lookup) {
+  if ('unknown' in newestLookup) {
     const localText = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${ageOf(lastHere)} old` : ''
-    return `The age of the newest good backup is unknown (${lookup.unknown})${localText}.`
+    return `The age of the newest good backup is unknown (${newestLookup.unknown})${localText}.`
   }
-  if (!lookup.good) return `${explainNoGoodBackup(lookup).replace(/^t/, 'T')}.`
-  return `The newest good backup is ${lookup.good.backup}, ${ageOf(lookup.good)} old.`
+  if (!newestLookup.good) return `${explainNoGoodBackup(newestLookup).replace(/^t/, 'T')}.`
+  return `The newest good backup is ${newestLookup.good.backup}, ${ageOf(newestLookup.good)} old.`
 }
 
 /**
@@ -64,8 +64,8 @@ export function describeNewestBackup(
  * left, and the operator could sign them.
  */
 export function explainNoGoodBackup({ where, passedOver }: Extract<NewestBackupLookup, { where: string }>): string {
-  const [firstSkipped] = passedOver
-  if (!firstSkipped) return `there is no good backup in ${where}`
+  const [firstUntrusted] = passedOver
+  if (!firstUntrusted) return `there is no good backup in ${where}`
   const moreText = passedOver.length > 1 ? `, and ${passedOver.length - 1} more` : ''
-  return `there is no backup in ${where} that can be trusted, but ${firstSkipped.backup} is there (${firstSkipped.why})${moreText}`
+  return `there is no backup in ${where} that can be trusted, but ${firstUntrusted.backup} is there (${firstUntrusted.why})${moreText}`
 }

@@ -42,7 +42,7 @@ export interface BackupNotifyOptions {
   readonly configPath: string
   readonly environment: NodeJS.ProcessEnv
   /** If true, this backup is skipped while the previous one is running, and fails if that one hangs. */
-  readonly skipBeside: boolean
+  readonly skipIfPreviousRuns: boolean
   /** Prints to stderr. */
   readonly warn: (warning: string) => void
 }
@@ -66,22 +66,22 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   const { file, environment, warn } = options
   const startedAt = new Date().toISOString()
   const { pid } = process
-  const mark = await getProcessFingerprint(pid)
+  const processFingerprint = await getProcessFingerprint(pid)
   const recordPath = getLastBackupRecordPath(environment, file.cluster.name)
   const warnNotSaved = (error: unknown): undefined => {
     warn(`The result of this backup can't be saved on this host: ${errorMessage(error)}.`)
   }
   const before = await readLastBackupRecord(recordPath, file.cluster.id).catch(warnNotSaved)
-  const hangError = options.skipBeside ? await checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
+  const hangError = options.skipIfPreviousRuns ? await checkPreviousBackupEnded(before, new Date(startedAt)) : undefined
   const lastSuccess = before?.lastSuccess ?? undefined
-  const previous = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
+  const previousRun = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
   const cachedMetrics = await readCachedStoreMetrics(file, environment)
   const startNotice: BackupStartedNotice = {
     cluster: file.cluster,
     host: hostname(),
     started: startedAt,
     stores: cachedMetrics,
-    ...(previous ? { previous } : {}),
+    ...(previousRun ? { previous: previousRun } : {}),
   }
   const describeNewest = ({ newest }: InspectedStores) => describeNewestBackup(newest, lastSuccess, new Date())
   let startNoticePromise: Promise<void> = Promise.resolve()
@@ -90,7 +90,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
     notice: BackupStartedNotice | BackupEndedNotice,
     lastGoodBackup: GoodBackupSummary | undefined,
   ): Promise<void> {
-    const deliveryOptions = { environment, retries: defaultRetryPolicy }
+    const deliveryOptions = { environment, retryPolicy: defaultRetryPolicy }
     for (const { to, trouble } of await sendNotifications(file.notify, notice, lastGoodBackup, deliveryOptions))
       if (trouble !== undefined) warn(`${to} could not be notified: ${trouble}.`)
   }
@@ -103,7 +103,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
       version: 1,
       clusterId: file.cluster.id,
       started: startedAt,
-      process: mark ? { pid, mark } : null,
+      process: processFingerprint ? { pid, mark: processFingerprint } : null,
       ended,
       lastSuccess: goodBackup ?? null,
     }).catch(warnNotSaved)
@@ -117,18 +117,18 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
   ): Promise<void> {
     const stores = buildStoreMetrics(states, cachedMetrics)
     const endNotice = buildEndNotification({ ...startNotice, stores }, error, getGoodBackup(newest), warnings)
-    const { ended: at, exit, code, what } = endNotice
-    await record({ at, exit, code, was: getLegacyErrorCode(code), what }, lastGoodBackup)
+    const { ended: endedAt, exit, code, what } = endNotice
+    await record({ at: endedAt, exit, code, was: getLegacyErrorCode(code), what }, lastGoodBackup)
     await startNoticePromise // the start notification must go out before the result
     await send(endNotice, lastGoodBackup)
   }
 
   async function sendResult(outcome: BackupOutcome): Promise<DcosctlError | undefined> {
-    const { result, runError, shortfall, warnings } = outcome
+    const { result, runError, gapError, warningTexts } = outcome
     const inspectedStores = await inspectStores(options, outcome)
     const newestBackup = getGoodBackup(inspectedStores.newest)
     const storedBackup = newestBackup?.backup === result.run ? newestBackup : undefined
-    let error = shortfall && addContextToError(shortfall, options)
+    let error = gapError && addContextToError(gapError, options)
     if (runError) {
       // After a second Ctrl-C the last bytes may still arrive, unknown to the journal: the backup is there after all.
       const cause =
@@ -137,7 +137,7 @@ export async function openBackupNotifier(options: BackupNotifyOptions): Promise<
           : runError
       error = addContextToError(cause, options, ...describeFailedStores(result.stores), describeNewest(inspectedStores))
     }
-    await recordAndSendEnd(error, inspectedStores, warnings, storedBackup ?? lastSuccess)
+    await recordAndSendEnd(error, inspectedStores, warningTexts, storedBackup ?? lastSuccess)
     return error
   }
 
@@ -180,13 +180,13 @@ const getGoodBackup = (lookup: NewestBackupLookup): GoodBackupSummary | null | u
  */
 async function inspectStores(
   { file, environment }: BackupNotifyOptions,
-  { result, backup, shortfall }: BackupOutcome,
+  { result, backup, gapError }: BackupOutcome,
 ): Promise<InspectedStores> {
   // Accept an unsigned backup: without a usable key it can't be signed, and the run has warned about that.
   if (!backup || (backup.problem && backup.problem.kind !== 'untrusted'))
     return findNewestGoodBackupInAllStores(file, environment)
   const backupSummary = toGoodBackupSummary(backup)
-  const isInEveryStore = !shortfall && result.stores.otherStores.length === listCopyStoreNames({ file }).length
+  const isInEveryStore = !gapError && result.stores.copyTargetStores.length === listCopyStoreNames({ file }).length
   const newest: NewestBackupLookup = { good: backupSummary, where: '', passedOver: [] }
   if (isInEveryStore)
     return { newest, states: listStoreNames({ file }).map(name => ({ name, newest: backupSummary, problem: null })) }
@@ -203,14 +203,14 @@ function addContextToError(
   ...backupLines: readonly string[]
 ): DcosctlError {
   const { code, message, state, next, missingFlags } = error
-  const brief = { ...error.brief, what: error.brief.what.split('\n') }
+  const briefError = { ...error.brief, what: error.brief.what.split('\n') }
   const contextLine = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`
   const stateLines = [...(state?.split('\n') ?? []), ...backupLines, contextLine]
   return new DcosctlError(code, {
     what: message.split('\n'),
     state: stateLines,
     next,
-    brief,
+    briefError,
     missingFlags,
     cause: error.cause,
   })
@@ -263,6 +263,6 @@ const buildStoreMetrics = (
   storeStates.map(({ name, newest, problem }) => {
     if (newest !== undefined)
       return { name, isUp: true, newestAt: newest?.finished ?? null, hasLost: problem?.kind === 'lost' }
-    const cachedEntry = cachedMetrics.find(metrics => metrics.name === name)
-    return { ...cachedEntry, name, isUp: false, newestAt: cachedEntry?.newestAt ?? null }
+    const cachedForStore = cachedMetrics.find(metrics => metrics.name === name)
+    return { ...cachedForStore, name, isUp: false, newestAt: cachedForStore?.newestAt ?? null }
   })

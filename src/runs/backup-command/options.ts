@@ -39,6 +39,6 @@ export const isQuietRun = ({ quiet, progress }: RunDisplayFlags): boolean =>
 
 /** Returns a delay that differs by host and cluster. It is the same every night, so that backups stay a day apart. */
 export function computeStaggerSeconds(clusterId: string, hostName: string, maxDelaySeconds: number): number {
-  const digest = createHash('sha256').update(`${clusterId}\0${hostName}`).digest()
-  return Math.floor((digest.readUInt32BE(0) / 2 ** 32) * maxDelaySeconds)
+  const hostHash = createHash('sha256').update(`${clusterId}\0${hostName}`).digest()
+  return Math.floor((hostHash.readUInt32BE(0) / 2 ** 32) * maxDelaySeconds)
 }

@@ -27,7 +27,7 @@ interface Planned extends Pick<PrunePlan, 'decisions'> {
 type Pruned = RunOutcomeJson & Pick<PrunePlan, 'decisions'>
 
 export const pruneStores = (ctx: ClusterContext, flags: PruneFlags) =>
-  runInEveryStore(ctx, flags.store, storeCtx => pruneStore(storeCtx, flags), { isChanging: !flags.plan })
+  runInEveryStore(ctx, flags.store, storeCtx => pruneStore(storeCtx, flags), { changesStores: !flags.plan })
 
 async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<CommandReport<Planned | Pruned>> {
   const now = new Date()
@@ -35,14 +35,14 @@ async function pruneStore(ctx: ClusterContext, flags: PruneFlags): Promise<Comma
   const { plan, decisions } = prunePlan
   const isQuiet = isQuietRun(flags)
   if (flags.plan || plan.stages.length === 0) {
-    const text = flags.plan || !isQuiet ? formatPruneTable(prunePlan, now) : ''
-    return { text, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: undefined }
+    const tableText = flags.plan || !isQuiet ? formatPruneTable(prunePlan, now) : ''
+    return { text: tableText, json: { plan: toPlanJson(plan), decisions, fates: decisions }, error: undefined }
   }
   const { startRun } = await import('../../runs/start.ts')
   const { buildRunReport } = await import('../../runs/report.ts')
   const runReport = buildRunReport(await startRun(ctx, plan, { ...flags, quiet: isQuiet }))
-  const json = { ...runReport.json, decisions }
-  return { ...runReport, json, error: runReport.error ?? readBackError(ctx), ...(isQuiet && { text: '' }) }
+  const resultJson = { ...runReport.json, decisions }
+  return { ...runReport, json: resultJson, error: runReport.error ?? readBackError(ctx), ...(isQuiet && { text: '' }) }
 }
 
 function readBackError(ctx: ClusterContext): DcosctlError | undefined {

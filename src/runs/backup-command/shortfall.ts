@@ -33,27 +33,27 @@ export interface BackupOutcome {
   readonly runError?: DcosctlError
   /** The new backup, if it could be read. */
   readonly backup?: AssessedBackup | undefined
-  readonly warnings: readonly string[]
+  readonly warningTexts: readonly string[]
   /** Set if the backup lacks a part, or a store lacks the backup. */
-  readonly shortfall?: DcosctlError | undefined
+  readonly gapError?: DcosctlError | undefined
 }
 
 /** If the run has finished, prints the warnings about its backup and copies it to the other stores. */
 export async function assessAndCopyBackup(
   clusterFile: ClusterFile,
   environment: NodeJS.ProcessEnv,
-  result: BackupRunResult,
+  runResult: BackupRunResult,
   warn: (warning: string) => void,
 ): Promise<BackupOutcome> {
-  const runError = getRunError(result)
-  if (runError) return { result, runError, warnings: [] }
-  const { backup, losses = [] } = await assessNewBackup(clusterFile, environment, result)
+  const runError = getRunError(runResult)
+  if (runError) return { result: runResult, runError, warningTexts: [] }
+  const { backup, losses = [] } = await assessNewBackup(clusterFile, environment, runResult)
   const warnings = backup
     ? [...describeBackupWarnings(backup.manifest), ...losses.map(loss => formatShrinkWarning(backup.backup, loss))]
     : []
   for (const warning of warnings) warn(String(warning))
-  const shortfall = await copyBackupAndReportGaps(clusterFile, environment, backup, result.stores)
-  return { result, backup, warnings: warnings.map(toStoredSuggestion), shortfall }
+  const gapError = await copyBackupAndReportGaps(clusterFile, environment, backup, runResult.stores)
+  return { result: runResult, backup, warningTexts: warnings.map(toStoredSuggestion), gapError }
 }
 
 /**
@@ -67,11 +67,11 @@ async function assessNewBackup(
 ): Promise<{ readonly backup?: AssessedBackup; readonly losses?: readonly BackupShrinkage[] }> {
   const readAndAssess = async (ctx: ClusterContext) => {
     const catalog = await getBackupCatalog(getContextForStore(ctx, stores.used))
-    const backup = await catalog.get(run)
-    if (backup?.kind !== 'whole') return {}
+    const catalogEntry = await catalog.get(run)
+    if (catalogEntry?.kind !== 'whole') return {}
     return {
-      backup,
-      losses: await findShrinkageSinceEarlierBackups(catalog, backup, clusterFile.checks.limits).catch(() => []),
+      backup: catalogEntry,
+      losses: await findShrinkageSinceEarlierBackups(catalog, catalogEntry, clusterFile.checks.limits).catch(() => []),
     }
   }
   return withClusterFromFile(clusterFile, readAndAssess, environment).catch(() => ({}))
@@ -106,7 +106,7 @@ export async function copyBackupAndReportGaps(
     environment,
   )
   const copies = describeFailedCopies(results)
-  const problems = [
+  const problemTexts = [
     ...gapSentences.map(gapSentence => `Backup ${gapSentence}`),
     ...describeFailedStores(stores),
     ...(stores.failedStores.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
@@ -114,8 +114,8 @@ export async function copyBackupAndReportGaps(
     ...losses.map(({ says }) => says),
   ]
   const suggestions = uniqueSuggestions([...stores.failedStores.flatMap(({ remedy }) => remedy ?? []), ...copies.next])
-  if (problems.length === 0) return undefined
-  return incompleteBackupError(clusterFile, problems, [
+  if (problemTexts.length === 0) return undefined
+  return incompleteBackupError(clusterFile, problemTexts, [
     ...(gapSentences.length > 0
       ? [suggest`see what is wrong:  dcosctl check`, suggest`then take another backup:  dcosctl backup`]
       : []),
@@ -132,11 +132,11 @@ export const describeFailedStores = ({ failedStores }: StoreFailoverResult): rea
 async function copyToOtherStores(
   ctx: ClusterContext,
   manifest: Manifest,
-  { used, otherStores }: StoreFailoverResult,
+  { used, copyTargetStores }: StoreFailoverResult,
 ): Promise<{ readonly results: readonly BackupCopyResult[]; readonly losses: readonly StoreProblem[] }> {
   const { backup } = manifest
   if (used !== mainStoreName) await recordPendingCopyToMainStore(ctx, backup)
-  const copyResults = await copyNewBackup(getContextForStore(ctx, used), manifest, otherStores)
+  const copyResults = await copyNewBackup(getContextForStore(ctx, used), manifest, copyTargetStores)
   const working = copyResults.flatMap(({ to, status }) => (status === 'copied' ? to : []))
   const caughtUp =
     used === mainStoreName
@@ -153,11 +153,11 @@ async function copyToOtherStores(
  */
 const incompleteBackupError = (
   { retention }: ClusterFile,
-  what: readonly string[],
+  problemTexts: readonly string[],
   suggestions: readonly Suggestion[],
 ): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what,
+    what: problemTexts,
     state: `The backup is kept.${retention ? ' If your cron line prunes after &&, nothing is pruned now.' : ''}`,
     next: [
       ...suggestions,

@@ -16,7 +16,7 @@ export async function testConfiguredNotifications(
   environment: NodeJS.ProcessEnv,
 ): Promise<readonly NotificationDeliveryResult[]> {
   const testNotice = { cluster, host: hostname(), started: new Date().toISOString() }
-  const deliveries = await sendTestNotifications(notify, testNotice, { environment, retries: defaultRetryPolicy })
+  const deliveries = await sendTestNotifications(notify, testNotice, { environment, retryPolicy: defaultRetryPolicy })
   if (deliveries.length > 0) return deliveries
   throw usageError(
     'The cluster file has no `notify` section.',

@@ -68,30 +68,30 @@ function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly 
     ...Object.fromEntries(listZookeeperSecretSources(zookeeper)),
     ...getNotificationUrlSources(notify),
   }
-  return Object.entries(sourceByKey).flatMap(([configKey, source]) =>
-    source && isSecretSource(source) ? [[configKey, source]] : [],
+  return Object.entries(sourceByKey).flatMap(([configKey, secretSource]) =>
+    secretSource && isSecretSource(secretSource) ? [[configKey, secretSource]] : [],
   )
 }
 
 async function findSecretProblem(
   configKey: string,
-  source: SecretSource,
+  secretSource: SecretSource,
   environment: NodeJS.ProcessEnv,
 ): Promise<Problem | undefined> {
-  if ('env' in source) {
+  if ('env' in secretSource) {
     return {
-      message: `${configKey} comes from the variable ${source.env}, which cron does not set`,
+      message: `${configKey} comes from the variable ${secretSource.env}, which cron does not set`,
       suggestion: suggest`put it into a file that only this user can read:  ${configKey}: { file: /etc/dcosctl/… }`,
     }
   }
   try {
-    if ('file' in source) await access(source.file, constants.R_OK)
-    await readSecret(configKey, source, environment)
+    if ('file' in secretSource) await access(secretSource.file, constants.R_OK)
+    await readSecret(configKey, secretSource, environment)
     return undefined
   } catch (error) {
     const suggestion =
-      'file' in source
-        ? `let this user read ${source.file}`
+      'file' in secretSource
+        ? `let this user read ${secretSource.file}`
         : `read ${configKey} from a file, or from a command that needs no input`
     return { message: errorMessage(error).replace(/\.$/, ''), suggestion }
   }

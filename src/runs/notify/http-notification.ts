@@ -16,27 +16,27 @@ import { sendSmallRequest } from '../../clients/http/small-request.ts'
 export interface HttpNotification {
   readonly url: Secret
   readonly method: 'GET' | 'POST'
-  readonly json?: object
+  readonly jsonBody?: object
 }
 
 export interface RetryPolicy {
   /** The timeout for one attempt. */
   readonly timeoutMs: number
   /** The delay before each retry, in milliseconds. */
-  readonly pauses: readonly number[]
+  readonly retryDelaysMs: readonly number[]
 }
 
-export const defaultRetryPolicy: RetryPolicy = { timeoutMs: 10_000, pauses: [1_000, 3_000] }
+export const defaultRetryPolicy: RetryPolicy = { timeoutMs: 10_000, retryDelaysMs: [1_000, 3_000] }
 
 /** Returns why the notification was not delivered, or undefined if it was. Never rejects. */
 export async function sendHttpNotification(
   notification: HttpNotification,
-  { timeoutMs, pauses }: RetryPolicy,
+  { timeoutMs, retryDelaysMs }: RetryPolicy,
   proxyOptions: ProxyEnvironmentOptions = defaultProxyEnvironmentOptions,
 ): Promise<string | undefined> {
   const url = URL.parse(notification.url.reveal())
   if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
-  for (const retryDelayMs of [...pauses, undefined]) {
+  for (const retryDelayMs of [...retryDelaysMs, undefined]) {
     // Don't log the host name, since even that may be secret.
     const loggedOperation = {
       kind: 'http',
@@ -44,8 +44,8 @@ export async function sendHttpNotification(
       purpose: `${notification.method} to a notification's address`,
     } as const
     const sendOnce = () => requestOnce(url, notification, timeoutMs, proxyOptions)
-    const answerPromise = runAndLogOperation(loggedOperation, sendOnce, ({ status }) => String(status))
-    const { trouble, retryAfterMs } = await answerPromise.then(classifyAnswer, error => ({
+    const responsePromise = runAndLogOperation(loggedOperation, sendOnce, ({ status }) => String(status))
+    const { trouble, retryAfterMs } = await responsePromise.then(classifyAnswer, error => ({
       trouble: describeFailure(error, timeoutMs, findProxyInUse(urlToDestination(url), proxyOptions)),
       retryAfterMs: 0,
     }))
@@ -71,9 +71,9 @@ async function requestOnce(
 const checkProxy = 'check the proxy and NO_PROXY'
 
 /** Describes a failed request by its error code alone, because the messages of Node.js contain parts of the URL. */
-function describeFailure(error: unknown, timeoutMs: number, proxy?: string): string {
+function describeFailure(error: unknown, timeoutMs: number, proxyInUse?: string): string {
   if (error instanceof OutboundConnectionError) return `${error.message}; ${checkProxy}`
-  if (proxy) return `${describeFailure(error, timeoutMs)} through the proxy ${proxy}; ${checkProxy}`
+  if (proxyInUse) return `${describeFailure(error, timeoutMs)} through the proxy ${proxyInUse}; ${checkProxy}`
   if (!(error instanceof Error)) return 'it could not be reached'
   if (error.name === 'AbortError') return `no answer within ${timeoutMs / 1000} s`
   return `it could not be reached (${'code' in error ? error.code : error.name})`
@@ -119,7 +119,7 @@ export function classifyAnswer({ status, retryAfter, body }: NotificationAnswer)
 }
 
 /** The header has seconds or a date (RFC 9110, 10.2.3). */
-function parseRetryAfterMs(header = ''): number {
-  const requestedMs = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - Date.now()
+function parseRetryAfterMs(retryAfter = ''): number {
+  const requestedMs = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - Date.now()
   return requestedMs > 0 ? Math.min(requestedMs, maxRetryAfterMs) : 0
 }

@@ -15,13 +15,13 @@ import {
  */
 export function formatBackupMetrics(
   notice: BackupStartedNotice | BackupEndedNotice,
-  lastSuccess: GoodBackupSummary | undefined,
+  lastLocalBackup: GoodBackupSummary | undefined,
 ): string {
   const { cluster } = notice
   const ended = 'code' in notice ? notice : notice.previous
   // Null means that the store has no good backup. Undefined means that the store did not answer, and this host
   // remembers none.
-  const newestBackup = 'code' in notice && notice.newest !== undefined ? notice.newest : lastSuccess
+  const newestBackup = 'code' in notice && notice.newest !== undefined ? notice.newest : lastLocalBackup
   // Report 0 rather than no value, because an alert on the age would stay silent without one.
   const newestAt = newestBackup === null ? 0 : toEpochSeconds(newestBackup?.finished)
   const metricRows: readonly (readonly [
@@ -43,9 +43,9 @@ export function formatBackupMetrics(
     [
       'last_success_timestamp_seconds',
       'When the latest successful backup from this host ended.',
-      toEpochSeconds(lastSuccess?.finished),
+      toEpochSeconds(lastLocalBackup?.finished),
     ],
-    ['last_success_duration_seconds', 'How long it took.', lastSuccess && getDurationSeconds(lastSuccess)],
+    ['last_success_duration_seconds', 'How long it took.', lastLocalBackup && getDurationSeconds(lastLocalBackup)],
     ['newest_good_timestamp_seconds', 'When the newest good backup of all stores ended; 0 if there is none.', newestAt],
     ['newest_good_bytes', 'Its size in the store.', newestBackup?.bytes],
     ['newest_good_objects', 'How many objects it has.', newestBackup?.objects],
@@ -57,22 +57,22 @@ export function formatBackupMetrics(
     ],
   ]
   const clusterLabels = { cluster: cluster.name, cluster_id: cluster.id }
-  const storeGauges = storeMetrics.map(([metricSuffix, help, readValue]) => ({
+  const storeGauges = storeMetrics.map(([metricSuffix, helpText, readValue]) => ({
     name: `dcosctl_backup_store_${metricSuffix}`,
-    help,
+    help: helpText,
     samples: (notice.stores ?? []).flatMap(store => {
       const value = readValue(store)
       return value === undefined ? [] : { value: Number(value), labels: { ...clusterLabels, store: store.name } }
     }),
   }))
   return formatPrometheusMetrics([
-    ...metricRows.flatMap(([metricSuffix, help, value, extraLabels]) =>
-      value === undefined
+    ...metricRows.flatMap(([metricSuffix, helpText, metricValue, extraLabels]) =>
+      metricValue === undefined
         ? []
         : {
             name: `dcosctl_backup_${metricSuffix}`,
-            help,
-            samples: [{ value, labels: { ...clusterLabels, ...extraLabels } }],
+            help: helpText,
+            samples: [{ value: metricValue, labels: { ...clusterLabels, ...extraLabels } }],
           },
     ),
     ...storeGauges.filter(({ samples }) => samples.length > 0),

@@ -29,14 +29,14 @@ export interface NotificationDeliveryResult {
 
 export interface NotificationOptions {
   readonly environment: NodeJS.ProcessEnv
-  readonly retries: RetryPolicy
+  readonly retryPolicy: RetryPolicy
 }
 
 /** Sends all notifications in parallel. A failure is part of the result and does not stop the others. */
 export async function sendNotifications(
   notifyConfig: Notify,
   notice: BackupStartedNotice | BackupEndedNotice,
-  lastSuccess: GoodBackupSummary | undefined,
+  lastLocalBackup: GoodBackupSummary | undefined,
   sendOptions: NotificationOptions,
 ): Promise<readonly NotificationDeliveryResult[]> {
   const event = getNotificationEvent(notice)
@@ -44,7 +44,7 @@ export async function sendNotifications(
   return Promise.all([
     ...(webhook?.on.includes(event) ? [sendWebhook(webhook, buildWebhookMessage(notice), sendOptions)] : []),
     ...(ping && event !== 'skipped' ? [sendPing(ping, event, sendOptions)] : []),
-    ...(textfile === undefined ? [] : [writeTextfile(textfile, formatBackupMetrics(notice, lastSuccess))]),
+    ...(textfile === undefined ? [] : [writeTextfile(textfile, formatBackupMetrics(notice, lastLocalBackup))]),
   ])
 }
 
@@ -73,7 +73,7 @@ export const getNotificationUrlSources = ({
   'notify.ping.failure': ping?.failure,
 })
 
-export const isSecretSource = (source: UrlOrSecretSource): source is SecretSource => typeof source !== 'string'
+export const isSecretSource = (urlSource: UrlOrSecretSource): urlSource is SecretSource => typeof urlSource !== 'string'
 
 export const sendWebhook = (
   { url }: NonNullable<Notify['webhook']>,
@@ -83,7 +83,7 @@ export const sendWebhook = (
   deliver('the webhook', 'notify.webhook.url', url, sendOptions, secretUrl => ({
     url: secretUrl,
     method: 'POST',
-    json: buildWebhookBody(secretUrl.reveal(), message),
+    jsonBody: buildWebhookBody(secretUrl.reveal(), message),
   }))
 
 /** The URL suffixes that healthchecks.io and similar services use. */
@@ -91,13 +91,13 @@ const suffixes = { start: '/start', success: '', failure: '/fail', log: '/log' }
 
 function sendPing(
   pingConfig: NonNullable<Notify['ping']>,
-  event: keyof typeof suffixes,
+  pingEvent: keyof typeof suffixes,
   sendOptions: NotificationOptions,
 ): Promise<NotificationDeliveryResult> {
-  const eventUrl = event === 'log' ? undefined : pingConfig[event]
-  const configKey = eventUrl === undefined ? 'notify.ping.url' : `notify.ping.${event}`
-  return deliver(`the ping (${event})`, configKey, eventUrl ?? pingConfig.url, sendOptions, secretUrl => ({
-    url: eventUrl === undefined ? appendToPath(secretUrl, suffixes[event]) : secretUrl,
+  const eventUrlOverride = pingEvent === 'log' ? undefined : pingConfig[pingEvent]
+  const configKey = eventUrlOverride === undefined ? 'notify.ping.url' : `notify.ping.${pingEvent}`
+  return deliver(`the ping (${pingEvent})`, configKey, eventUrlOverride ?? pingConfig.url, sendOptions, secretUrl => ({
+    url: eventUrlOverride === undefined ? appendToPath(secretUrl, suffixes[pingEvent]) : secretUrl,
     method: 'GET',
   }))
 }
@@ -113,8 +113,8 @@ async function sendTestPing(
   const logDelivery = pingConfig.start === undefined ? await sendPing(pingConfig, 'log', sendOptions) : undefined
   if (logDelivery && logDelivery.trouble === undefined) return logDelivery
   const startDelivery = await sendPing(pingConfig, 'start', sendOptions)
-  const note = suggest`Your monitoring has seen a start, and may raise an alarm if no success follows.\nTake a backup now:  dcosctl backup`
-  return startDelivery.trouble === undefined ? { ...startDelivery, note } : startDelivery
+  const backupSuggestion = suggest`Your monitoring has seen a start, and may raise an alarm if no success follows.\nTake a backup now:  dcosctl backup`
+  return startDelivery.trouble === undefined ? { ...startDelivery, note: backupSuggestion } : startDelivery
 }
 
 function appendToPath(secretUrl: Secret, suffix: string): Secret {
@@ -125,27 +125,27 @@ function appendToPath(secretUrl: Secret, suffix: string): Secret {
 }
 
 async function deliver(
-  to: string,
+  recipientLabel: string,
   configKey: string,
   urlSource: UrlOrSecretSource,
-  { environment, retries }: NotificationOptions,
+  { environment, retryPolicy }: NotificationOptions,
   buildRequest: (secretUrl: Secret) => HttpNotification,
 ): Promise<NotificationDeliveryResult> {
   try {
     const secretUrl = isSecretSource(urlSource)
       ? await readSecret(`The address ${configKey}`, urlSource, environment)
       : new Secret(urlSource)
-    return { to, trouble: await sendHttpNotification(buildRequest(secretUrl), retries) }
+    return { to: recipientLabel, trouble: await sendHttpNotification(buildRequest(secretUrl), retryPolicy) }
   } catch (error) {
-    return { to, trouble: errorMessage(error) }
+    return { to: recipientLabel, trouble: errorMessage(error) }
   }
 }
 
-async function writeTextfile(path: string, text: string): Promise<NotificationDeliveryResult> {
-  const to = `the textfile ${path}`
-  return writeFileAtomically(path, text, 0o644).then(
-    () => ({ to, trouble: undefined }),
-    (error: unknown) => ({ to, trouble: errorMessage(error) }),
+async function writeTextfile(path: string, metricsText: string): Promise<NotificationDeliveryResult> {
+  const recipientLabel = `the textfile ${path}`
+  return writeFileAtomically(path, metricsText, 0o644).then(
+    () => ({ to: recipientLabel, trouble: undefined }),
+    (error: unknown) => ({ to: recipientLabel, trouble: errorMessage(error) }),
   )
 }
 

@@ -23,16 +23,16 @@ export async function notifyOfRun(
   { notify: { webhook } }: ClusterFile,
   { run, plan, status, error }: RunNotice,
 ): Promise<void> {
-  const event = status === 'paused' ? 'run-paused' : 'run-ended'
-  if (!webhook?.on.includes(event) || listRollouts(plan).length === 0) return
+  const eventName = status === 'paused' ? 'run-paused' : 'run-ended'
+  if (!webhook?.on.includes(eventName) || listRollouts(plan).length === 0) return
   const host = hostname()
-  const text = escapeForChat(
+  const chatText = escapeForChat(
     [`${plan.title}: ${status} on ${host}.`, error?.brief.what, error?.state].filter(Boolean).join('\n'),
   )
   const payload = {
     format: 1,
-    event,
-    text,
+    event: eventName,
+    text: chatText,
     cluster: plan.cluster,
     host,
     run,
@@ -40,6 +40,6 @@ export async function notifyOfRun(
     exit: error?.exitCode ?? 0,
     next: error?.next ?? [],
   }
-  const { trouble } = await sendWebhook(webhook, payload, { environment: process.env, retries: defaultRetryPolicy })
+  const { trouble } = await sendWebhook(webhook, payload, { environment: process.env, retryPolicy: defaultRetryPolicy })
   if (trouble !== undefined) writeStderr(`Warning: the webhook was not notified: ${trouble}\n`)
 }

@@ -48,8 +48,8 @@ export function addHooks(rollingPart: RollingPart<Action, Check>, { hooks }: Clu
 export const describeHooks = ({ hooks }: ClusterFile): readonly string[] =>
   (['beforeNode', 'afterNode'] as const).flatMap(hookName => {
     const [program, ...args] = hooks?.[hookName]?.trim().split(/\s+/) ?? []
-    const shownText = `${program?.replace(/=.*/, '=')}${args.length > 0 ? ' …' : ''}`
-    return program ? `hooks.${hookName} runs \`${shownText}\` on this host, for up to ${hooks?.timeLimit}.` : []
+    const redactedCommand = `${program?.replace(/=.*/, '=')}${args.length > 0 ? ' …' : ''}`
+    return program ? `hooks.${hookName} runs \`${redactedCommand}\` on this host, for up to ${hooks?.timeLimit}.` : []
   })
 
 export const runHookHandler: ActionHandler<'run-hook'> = {
@@ -86,12 +86,12 @@ export const runHookHandler: ActionHandler<'run-hook'> = {
 const keptOutputLength = 400
 
 /** It gets a process group of its own: Ctrl-C lets it finish, and `signal` ends its children too. */
-async function runInShell(command: string, variables: NodeJS.ProcessEnv, signal: AbortSignal) {
-  const env = { ...process.env, ...variables }
-  const child = spawn('/bin/sh', ['-c', command], { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
-  const streams = [child.stdout, child.stderr]
+async function runInShell(shellCommand: string, extraEnv: NodeJS.ProcessEnv, signal: AbortSignal) {
+  const env = { ...process.env, ...extraEnv }
+  const child = spawn('/bin/sh', ['-c', shellCommand], { env, stdio: ['ignore', 'pipe', 'pipe'], detached: true })
+  const outputStreams = [child.stdout, child.stderr]
   let outputTail = ''
-  for (const stream of streams)
+  for (const stream of outputStreams)
     stream.on('data', chunk => {
       outputTail = `${outputTail}${chunk}`.slice(-keptOutputLength)
     })
@@ -101,7 +101,7 @@ async function runInShell(command: string, variables: NodeJS.ProcessEnv, signal:
     } catch (error) {
       // Below sudo, it belongs to root.
       child.unref()
-      for (const stream of streams) stream.destroy()
+      for (const stream of outputStreams) stream.destroy()
       child.emit(
         'error',
         new OperationError(`it still runs as process ${child.pid}, and can't be ended: ${errorMessage(error)}`),
@@ -113,7 +113,7 @@ async function runInShell(command: string, variables: NodeJS.ProcessEnv, signal:
   const [exitCode, exitSignal] = await once(child, 'exit').finally(() => signal.removeEventListener('abort', killGroup))
   // What it has left running in the background may keep the pipes open.
   await Promise.race([closePromise, pause(200)])
-  for (const stream of streams) stream.destroy()
-  const exit: number | string = exitCode ?? exitSignal
-  return { exit, lastLine: toPrintableLine(outputTail.trimEnd().split('\n').at(-1) ?? '') }
+  for (const stream of outputStreams) stream.destroy()
+  const exitCodeOrSignal: number | string = exitCode ?? exitSignal
+  return { exit: exitCodeOrSignal, lastLine: toPrintableLine(outputTail.trimEnd().split('\n').at(-1) ?? '') }
 }

@@ -19,12 +19,12 @@ export interface HostChange {
   readonly changes: string
 }
 
-export function listHostChanges(state: RunState): readonly HostChange[] {
-  return listLanes(state).flatMap(lane => {
+export function listHostChanges(runState: RunState): readonly HostChange[] {
+  return listLanes(runState).flatMap(lane => {
     const hostChangesGate = lane.parts.find(part => part.kind === 'gate' && part.check.ask === 'host-changes')
-    const verdict = hostChangesGate && state.gates.get(hostChangesGate.id)?.verdict
-    const rebooted = listLaneSteps(lane).some(({ id, action }) => action.do === 'reboot-node' && state.names.has(id))
-    return verdict?.well ? { node: lane.node, rebooted, changes: verdict.saw } : []
+    const hostChangesVerdict = hostChangesGate && runState.gates.get(hostChangesGate.id)?.verdict
+    const rebooted = listLaneSteps(lane).some(({ id, action }) => action.do === 'reboot-node' && runState.names.has(id))
+    return hostChangesVerdict?.well ? { node: lane.node, rebooted, changes: hostChangesVerdict.saw } : []
   })
 }
 
@@ -35,9 +35,9 @@ export const formatHostChanges = (hostChanges: readonly HostChange[]): readonly 
   )
 
 /** Lists the agents that are still drained, and the nodes whose second hook has not run. */
-export function listNodesOutOfService(state: RunState) {
-  const hasStepBegun = (step: Step): boolean => state.steps.get(step.id)?.is !== 'not-started'
-  const listNodes = (
+export function listNodesOutOfService(runState: RunState) {
+  const hasStepBegun = (step: Step): boolean => runState.steps.get(step.id)?.is !== 'not-started'
+  const listNodesTakenOut = (
     lanes: readonly Lane[],
     isTakeOutStep: (step: Step) => boolean,
     isPutBackStep: (step: Step) => boolean,
@@ -45,17 +45,17 @@ export function listNodesOutOfService(state: RunState) {
     lanes
       .filter(lane => listLaneSteps(lane).some(step => isTakeOutStep(step) && hasStepBegun(step)))
       .filter(lane =>
-        listLaneSteps(lane).some(step => isPutBackStep(step) && state.steps.get(step.id)?.is !== 'finished'),
+        listLaneSteps(lane).some(step => isPutBackStep(step) && runState.steps.get(step.id)?.is !== 'finished'),
       )
       .map(({ node }) => node)
-  const drainedNodes = listNodes(
-    listLanes(state),
+  const drainedNodes = listNodesTakenOut(
+    listLanes(runState),
     ({ action }) => action.do === 'drain-agent',
     ({ action }) => action.do === 'activate-agent',
   )
   // Also a node that is gone, since another machine may have its address and its place in a load balancer.
-  const nodesAwaitingHook = listNodes(
-    listRollouts(state.plan).flatMap(({ lanes }) => lanes),
+  const nodesAwaitingHook = listNodesTakenOut(
+    listRollouts(runState.plan).flatMap(({ lanes }) => lanes),
     () => true,
     ({ action }) => 'hook' in action && action.hook === 'afterNode',
   )

@@ -8,12 +8,12 @@ import { addHooks, describeHooks } from './hooks.ts'
 import { addZones, describeZones } from './zones.ts'
 
 export async function applyRolloutSettings(ctx: ClusterContext, plan: DcosPlan): Promise<DcosPlan> {
-  const rollouts = listRollouts(plan)
-  if (rollouts.length === 0) return plan
+  const rolloutParts = listRollouts(plan)
+  if (rolloutParts.length === 0) return plan
   const stages = await Promise.all(
     plan.stages.map(async stage => {
       const partPromises = stage.parts.map(async part =>
-        part.kind === 'rolling' && rollouts.includes(part) ? addHooks(await addZones(ctx, part), ctx.file) : part,
+        part.kind === 'rolling' && rolloutParts.includes(part) ? addHooks(await addZones(ctx, part), ctx.file) : part,
       )
       return { ...stage, parts: await Promise.all(partPromises) }
     }),

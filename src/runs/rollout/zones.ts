@@ -33,11 +33,11 @@ export async function addZones(
   const listed = await fetchLargeServiceJson(await getMesosLeaderClient(ctx), '/slaves', agentsSchema)
   const zoneByAgentId = new Map(
     [...listed.slaves, ...listed.recovered_slaves].map(({ id, attributes, domain: { fault_domain: domain } = {} }) => {
-      const zone =
+      const zoneName =
         zoneBy === 'fault-domain'
           ? domain && `${domain.region.name}/${domain.zone.name}`
           : new Map(Object.entries(attributes)).get(zoneBy.attribute)
-      return [id, toPrintableLine(zone ?? '')]
+      return [id, toPrintableLine(zoneName ?? '')]
     }),
   )
   const zones = [...Map.groupBy(await discoverAgents(ctx), ({ id }) => zoneByAgentId.get(id) ?? '')]
@@ -64,6 +64,6 @@ export function describeZones(rollingPart: RollingPart): readonly string[] {
   const zoneByNode = mapNodesToZones(rollingPart)
   const lanesByZone = [...Map.groupBy(rollingPart.lanes, ({ node }) => zoneByNode.get(node))]
   return [
-    `One zone at a time: ${formatShortList(lanesByZone.map(([zoneName, lanes]) => `${zoneName} (${formatCount(lanes.length, 'agent')})`))}.`,
+    `One zone at a time: ${formatShortList(lanesByZone.map(([zoneName, zoneLanes]) => `${zoneName} (${formatCount(zoneLanes.length, 'agent')})`))}.`,
   ]
 }

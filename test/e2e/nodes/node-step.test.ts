@@ -47,7 +47,7 @@ describe('node steps in the lab', unless(why), () => {
   }
   const m1 = () => hosts.host('m1')
   const following = (said: string[] = []) => ({
-    log: (line: string) => said.push(line),
+    onLine: (line: string) => said.push(line),
     giveUpAfterMs: 60_000,
     retryDelayMs: 200,
   })
@@ -57,13 +57,13 @@ describe('node steps in the lab', unless(why), () => {
     const script = 'for i in 1 2 3 4 5 6 7 8; do echo "line $i"; sleep 0.5; done; exit 4'
     await startNodeStep(await m1(), { ...name, script, token: 1 })
     const said: string[] = []
-    const log = (line: string) => {
+    const onLine = (line: string) => {
       said.push(line)
       if (line === 'line 2' || line === 'line 5') way.cut()
     }
 
     const troubles: string[] = []
-    const end = await followNodeStep(m1, name, { ...following(), log, unreachable: why => troubles.push(why) })
+    const end = await followNodeStep(m1, name, { ...following(), onLine, onUnreachable: why => troubles.push(why) })
 
     expect(end).toMatchObject({ state: 'ended', exit: 4 })
     expect(troubles.join()).toContain('the connection to m1 was lost')
@@ -157,9 +157,9 @@ describe('node steps in the lab', unless(why), () => {
   test('a bring-back that is not disarmed brings back; one that is disarmed does not', async () => {
     const fires = { run: 'r1', part: 'masters/m1/stop' }
     const stays = { run: 'r1', part: 'masters/m1/other' }
-    await armRestartTimer(await m1(), { ...stays, script: 'echo no >>/root/brought', seconds: 600 })
-    await armRestartTimer(await m1(), { ...stays, script: 'echo no >>/root/brought', seconds: 600 })
-    await armRestartTimer(await m1(), { ...fires, script: 'echo back >>/root/brought', seconds: 1 })
+    await armRestartTimer(await m1(), { ...stays, script: 'echo no >>/root/brought', delaySeconds: 600 })
+    await armRestartTimer(await m1(), { ...stays, script: 'echo no >>/root/brought', delaySeconds: 600 })
+    await armRestartTimer(await m1(), { ...fires, script: 'echo back >>/root/brought', delaySeconds: 1 })
 
     expect(await disarmRestartTimer(await m1(), stays)).toBe('disarmed')
     expect(await disarmRestartTimer(await m1(), stays)).toBe('absent')

@@ -14,7 +14,7 @@ const dial = (): Promise<Duplex> =>
     const line = connect(Number(port), host, () => resolve(line))
     line.once('error', reject)
   })
-const pipe = await openBatchClient({ dial: [{ name: host, connect: dial }], timeoutMs: 10_000 })
+const pipe = await openBatchClient({ endpoints: [{ name: host, connect: dial }], timeoutMs: 10_000 })
 const paths: string[] = []
 await walkZnodes(pipe, top, { onZnode: ({ path }) => paths.push(path) })
 const remove = (path: string) => pipe.call(opCodes.delete, 'delete', to => to.string(path).int(-1))

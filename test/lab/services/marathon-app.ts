@@ -127,7 +127,7 @@ export function appFrom(value: Json, settings: MarathonSettings): App {
   const { definition } = validateAndNormalizeDefinition(
     kind,
     { ...objectAt(value, 'definition'), id },
-    { settings: { ...settings, newGroupsEnforceRole: false }, lasting: true },
+    { settings: { ...settings, newGroupsEnforceRole: false }, asAfterRestart: true },
   )
   return {
     kind,

@@ -44,7 +44,7 @@ export function withGroupBody(
   parent?: string,
   path: DefinitionIssue['path'] = [],
 ): Tree {
-  refuseFor(validateGroupDefinition(body, { settings: flags, group: parent }), path)
+  refuseFor(validateGroupDefinition(body, { settings: flags, groupId: parent }), path)
   const id = toAbsoluteAppId(textAt(body, 'id'), parent)
   const given = isObject(body) ? body : {}
   const before = tree.groups.find(group => group.id === id)
@@ -70,7 +70,7 @@ export function withGroupBody(
     const running = tree.apps.find(each => each.id === toAbsoluteAppId(textAt(app, 'id'), id))
     result = withApp(
       result,
-      accepted('app', app, { settings, group: id, before: running?.definition }, [...path, 'apps', index]),
+      accepted('app', app, { settings, groupId: id, before: running?.definition }, [...path, 'apps', index]),
     )
   }
   for (const [index, child] of listAt(body, 'groups').entries())

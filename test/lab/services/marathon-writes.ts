@@ -104,7 +104,7 @@ function updated({ state, id, query, body }: Call): App {
           ...(given.uris ? { fetch: null } : {}),
           ...given,
         }
-  const around = { settings: state.settings, before, lasting: true } as const
+  const around = { settings: state.settings, before, asAfterRestart: true } as const
   const { upgradeStrategy = null, unreachableStrategy = null } = accepted('app', { ...whole, id }, around).definition
   // It validates after it has filled in the strategies.
   return accepted('app', { ...whole, id, upgradeStrategy, unreachableStrategy }, around)

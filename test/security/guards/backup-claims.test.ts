@@ -73,7 +73,7 @@ test("a backup exits with 3 if ZooKeeper's members had no majority", async () =>
   take()
   take({ noMajority: true })
   const { assessed } = await (await getBackupCatalog(ctx)).all()
-  const mainOnly = { used: 'main', otherStores: [], failedStores: [] }
+  const mainOnly = { used: 'main', copyTargetStores: [], failedStores: [] }
 
   const endings = await Promise.all(assessed.map(backup => copyBackupAndReportGaps(ctx.file, {}, backup, mainOnly)))
 

@@ -31,7 +31,10 @@ test('only you can read exported apps', async () => {
 })
 
 test("a notification's mistyped address is not quoted in the error", async () => {
-  const trouble = await sendHttpNotification({ url: new Secret('sesame'), method: 'GET' }, { timeoutMs: 1, pauses: [] })
+  const trouble = await sendHttpNotification(
+    { url: new Secret('sesame'), method: 'GET' },
+    { timeoutMs: 1, retryDelaysMs: [] },
+  )
 
   expect(trouble).toMatch(/not an http/)
   expect(trouble).not.toContain('sesame')

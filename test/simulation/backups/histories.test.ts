@@ -194,7 +194,7 @@ async function verify(model: Model, name: StoreName, fromNewest: number): Promis
   const truth = readTruth(store).find(({ backup }) => backup === nthNewest(model, store, fromNewest))
   if (!truth || store.isDown) return
   const flags = { level: 'stored', open: false, drill: false, all: false, record: true } as const
-  const asked = { ...flags, drillOn: undefined, zookeeperHome: undefined }
+  const asked = { ...flags, drillNode: undefined, zookeeperHome: undefined }
   const { json, error } = await verifyBackups(model.worldOf(name), truth.backup, asked)
 
   for (const object of truth.wrong) model.shown.add(`${name} ${truth.backup} ${object}`)

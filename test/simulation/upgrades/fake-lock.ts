@@ -27,7 +27,7 @@ export async function openLockSession() {
 }
 
 export const lockForReading = async (): Promise<AcquiredLock> => ({
-  hold: { token: ++lockService.lastToken, lossSignal: new AbortController().signal, assertHeld: askZookeeper },
+  handle: { token: ++lockService.lastToken, lossSignal: new AbortController().signal, assertHeld: askZookeeper },
   release: async () => {},
 })
 

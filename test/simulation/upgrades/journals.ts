@@ -4,7 +4,7 @@ import type { RunState } from '../../../src/engine/state.ts'
 
 export async function stateOf(cluster: string, run: string): Promise<RunState | undefined> {
   const listed = await readRun(getRunsFolder(process.env, cluster), run)
-  if ('unreadable' in listed) throw listed.unreadable
+  if ('readError' in listed) throw listed.readError
   return 'state' in listed ? listed.state : undefined
 }
 

@@ -30,7 +30,7 @@ async function prepare(znodes: number, heapMb: number) {
   await run(process.execPath, [join(repository, 'bin/build.ts'), join(folder, 'program')])
   const ensemble = await startEnsemble({ members: 3, tickTime: 4000, maxSessionTimeoutMs: hangLimitMs, heapMb })
   onTestFinished(() => ensemble.stop())
-  const writer = await openBatchClient({ dial: ensemble.members.toReversed(), timeoutMs: hangLimitMs })
+  const writer = await openBatchClient({ endpoints: ensemble.members.toReversed(), timeoutMs: hangLimitMs })
   onTestFinished(() => writer.close())
   const load = new WriteLoad(writer, '/load', znodes, 1)
   await load.fill(() => randomBytes(200))

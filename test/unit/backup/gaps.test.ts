@@ -13,7 +13,7 @@ import { freshStore, writeSample } from '../store/sample-backup.ts'
 
 const rules = { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' }
 
-const mainOnly = { used: 'main', otherStores: [], failedStores: [] }
+const mainOnly = { used: 'main', copyTargetStores: [], failedStores: [] }
 
 /** A backup for each night, without the kinds named for it. */
 const nights = (whole: Manifest, lacking: readonly (readonly string[])[]): Manifest[] =>

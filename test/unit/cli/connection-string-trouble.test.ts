@@ -91,7 +91,7 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
 
   test('the lock of a killed run fails backup-possible, and abandon --lost waits until its session has ended', async () => {
     const env = await setUp('killed', ['/killed', '/killed/a'])
-    const options = { dial: [server.member], timeoutMs: 6000, chroot: '/killed', clock: bootTimeClock }
+    const options = { endpoints: [server.member], timeoutMs: 6000, chroot: '/killed', clock: bootTimeClock }
     const session = await openZookeeperSession(options)
     const run = '2026-11-20T020000Z-7f3a'
     const noProcess = { user: userInfo().username, host: hostname(), pid: 2 ** 22 + 1 }
@@ -178,8 +178,13 @@ describe('one server without SSH', { ...unless(ensembleUnavailable), timeout: 4 
     appendFileSync(join(folder, 'nightly.yaml'), "schedule: { cron: '0 4 * * *', jitter: 0s }\n")
     const { file, path: configPath } = await loadClusterFile(listConfigLocations('nightly.yaml', {}, folder))
     const { username: name, uid, gid } = userInfo()
-    const account = { name, uid, gid, home: folder }
-    const made = buildSchedule({ system: 'systemd' }, account, { file, configPath, root: repository, environment: {} })
+    const account = { name, uid, gid, homeDir: folder }
+    const made = buildSchedule({ system: 'systemd' }, account, {
+      clusterFile: file,
+      configPath,
+      root: repository,
+      environment: {},
+    })
     const files = made.files.map(({ path, text }) => ({ path: join(folder, basename(path)), text }))
     // Nothing here may reach this machine's own systemd or schedules.
     onTestFinished(() => void vi.restoreAllMocks())

@@ -5,8 +5,8 @@ import { checkers, FakeCluster, performers } from './fake-cluster.ts'
 
 const never = new AbortController().signal
 
-function stepContext(part: string, attempt = 1, mustEndFirst?: StepContext['mustEndFirst']): StepContext {
-  return { run: 'r', part, attempt, token: 1, signal: never, log: () => {}, ...(mustEndFirst ? { mustEndFirst } : {}) }
+function stepContext(part: string, attempt = 1, stepsToAwait?: StepContext['stepsToAwait']): StepContext {
+  return { run: 'r', part, attempt, token: 1, signal: never, log: () => {}, ...(stepsToAwait ? { stepsToAwait } : {}) }
 }
 
 test('a node does what it was told to although nobody follows it', async () => {

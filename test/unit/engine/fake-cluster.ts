@@ -211,7 +211,7 @@ export class FakeCluster {
   }
 
   async start(name: NodeName, stepContext: StepContext): Promise<string> {
-    for (const { part, attempt } of stepContext.mustEndFirst ?? [])
+    for (const { part, attempt } of stepContext.stepsToAwait ?? [])
       await this.node(name)
         .memory.get(`${part}#${attempt}`)
         ?.end.catch(() => {}) // how it ended is for its own look

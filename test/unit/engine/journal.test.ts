@@ -100,7 +100,7 @@ test('any flipped bit in a whole record is noticed, and what stands before it is
 
       if (error instanceof UnknownJournalFormatError)
         expect(linesBefore).toBe(0) // the digit of the version itself
-      else if (error instanceof DamagedJournalError) expect(error.readable).toHaveLength(linesBefore)
+      else if (error instanceof DamagedJournalError) expect(error.intactRecords).toHaveLength(linesBefore)
       else throw error
     }),
   )

@@ -25,14 +25,14 @@ describe('the claim', () => {
   test('lost between the last question about it and the effect, nothing is performed', async () => {
     const cluster = new FakeCluster(['m1'])
     const workstation = new Workstation(cluster)
-    const hold = {
-      ...workstation.ports.hold,
+    const lock = {
+      ...workstation.ports.lock,
       assertHeld: async () => {
         queueMicrotask(() => workstation.claim.abort(new Error('the holder is gone'))) // right after the answer
       },
     }
 
-    const outcome = await executePlan(oneUpgrade, 'run-1', { ...workstation.ports, hold })
+    const outcome = await executePlan(oneUpgrade, 'run-1', { ...workstation.ports, lock })
 
     expect(outcome).toMatchObject({ stop: { why: 'claim-lost' } })
     expect(cluster.effects).toEqual([])

@@ -53,13 +53,17 @@ const twoNodes = plan(stage('all', rolling('agents', [carefulLane('a1'), careful
 
 test.each(['begun a1/upgrade', 'ask others-serve a2'])('if time gets short at "%s", only a1 is done', async point => {
   const workstation = new Workstation(new FakeCluster(['a1', 'a2', 'a3']))
-  const { identity, clock } = workstation.ports
+  const { processIdentity, clock } = workstation.ports
   const until = new Date(clock.now().getTime() + dayMs).toISOString()
   let seconds = 60
   workstation.at(point, () => {
     seconds = dayMs / 1000 + 1
   })
-  const ports = { ...workstation.ports, identity: { ...identity, until }, estimateLaneSeconds: () => seconds }
+  const ports = {
+    ...workstation.ports,
+    processIdentity: { ...processIdentity, until },
+    estimateLaneSeconds: () => seconds,
+  }
 
   expect(await executePlan(twoNodes, 'r1', ports)).toMatchObject({ stop: { why: 'window' } })
   expect(await executeResumedRun(workstation.state, ports)).toMatchObject({ stop: { why: 'window' } })

@@ -103,7 +103,7 @@ export class Workstation {
   private makePorts(cluster: FakeCluster): EnginePorts<Toy, ToyCheck, FakeCluster> {
     const { clock } = cluster
     return {
-      identity: { user: 'operator', host: 'workstation', pid: 1 },
+      processIdentity: { user: 'operator', host: 'workstation', pid: 1 },
       ctx: cluster,
       performers: this.performers(),
       checkers: this.checkers(),
@@ -117,7 +117,7 @@ export class Workstation {
         monotonic: clock.monotonic,
         sleep: (milliseconds, signal) => this.alive(clock.sleep(milliseconds, signal)),
       },
-      hold: {
+      lock: {
         token: 1,
         lossSignal: this.claim.signal,
         assertHeld: async () => {

@@ -23,9 +23,9 @@ test('finds the users of several statements, and tables without rows', () => {
 
   const summary = summarizeIamDump(`${dump}ALTER TABLE users ADD CONSTRAINT k FOREIGN KEY (id) REFERENCES x (id);`)
 
-  expect([...summary.users.keys()]).toEqual(['ann@example.com', 'bob', 'cy'])
-  expect([...summary.tables.keys()]).toEqual(['users', 'groups'])
-  expect(summary.signingKey).toBeUndefined()
+  expect([...summary.rowHashByUid.keys()]).toEqual(['ann@example.com', 'bob', 'cy'])
+  expect([...summary.hashByTable.keys()]).toEqual(['users', 'groups'])
+  expect(summary.signingKeyHash).toBeUndefined()
 })
 
 test('no description hides or invents a user, and any change of it is noticed', () => {
@@ -36,9 +36,9 @@ test('no description hides or invents a user, and any change of it is noticed', 
         summarizeIamDump(tables + insert([`1, ${quote(description)}, 'ann'`, "2, NULL, 'bob'"]))
       const [one, other] = [summaryWith(pieces.join('')), summaryWith(`${pieces.join('')}x`)]
 
-      expect([...one.users.keys()]).toEqual(['ann', 'bob'])
-      expect(one.users.get('ann')).not.toBe(other.users.get('ann'))
-      expect(one.tables.get('users')).not.toBe(other.tables.get('users'))
+      expect([...one.rowHashByUid.keys()]).toEqual(['ann', 'bob'])
+      expect(one.rowHashByUid.get('ann')).not.toBe(other.rowHashByUid.get('ann'))
+      expect(one.hashByTable.get('users')).not.toBe(other.hashByTable.get('users'))
     }),
   )
 })
@@ -46,16 +46,18 @@ test('no description hides or invents a user, and any change of it is noticed', 
 test('the order of rows does not matter', () => {
   const rows = ["1, NULL, 'ann'", "2, NULL, 'bob'"]
 
-  expect(summarizeIamDump(insert(rows)).tables).toEqual(summarizeIamDump(insert(rows.toReversed())).tables)
+  expect(summarizeIamDump(insert(rows)).hashByTable).toEqual(summarizeIamDump(insert(rows.toReversed())).hashByTable)
 })
 
 test('nothing makes it throw or stall', () => {
   const dump = tables + insert(["1, e'a\\'b', 'ann'"])
   fc.assert(
     fc.property(fc.nat(dump.length), fc.nat(dump.length), fc.string(), (from, to, noise) => {
-      expect(summarizeIamDump(dump.slice(0, from) + noise + dump.slice(to)).users.size).toBeLessThan(4)
+      expect(summarizeIamDump(dump.slice(0, from) + noise + dump.slice(to)).rowHashByUid.size).toBeLessThan(4)
     }),
   )
   for (const piece of ['(', ')', "e'\\", '-', 'a.'])
-    expect(runWithinHangLimit(() => summarizeIamDump(`INSERT INTO ${piece.repeat(300_000)}()`)).users.size).toBe(0)
+    expect(runWithinHangLimit(() => summarizeIamDump(`INSERT INTO ${piece.repeat(300_000)}()`)).rowHashByUid.size).toBe(
+      0,
+    )
 })

@@ -7,7 +7,7 @@ import fc from '../../utils/fast-check.ts'
 
 const mistakeIn = (text: string) => {
   const located = parseJsonWithLocations(text)
-  return 'mistakes' in located ? located.mistakes : []
+  return 'problems' in located ? located.problems : []
 }
 
 test('reads what JSON.parse reads, and finds each value again', () => {
@@ -15,7 +15,7 @@ test('reads what JSON.parse reads, and finds each value again', () => {
     fc.property(fc.dictionary(fc.string(), fc.jsonValue()), value => {
       const text = JSON.stringify(value, null, 2)
       const located = parseJsonWithLocations(text)
-      if ('mistakes' in located) throw new Error(located.mistakes[0]?.says)
+      if ('problems' in located) throw new Error(located.problems[0]?.says)
 
       expect(located.value).toEqual(JSON.parse(text))
       for (const [name, inner] of Object.entries(value)) {
@@ -33,7 +33,7 @@ test('comments, a comma too many and a byte order mark are no mistakes', () => {
   )
 
   expect(located).toMatchObject({ value: { a: '// no comment', c: [1, 2] } })
-  expect('mistakes' in located || located.lineOf(['c', 1, 'missing'])).toBe(4)
+  expect('problems' in located || located.lineOf(['c', 1, 'missing'])).toBe(4)
 })
 
 test('comments and last commas may stand wherever space may', () => {
@@ -53,7 +53,7 @@ test('finding every value of a large list and a large object takes linear work',
   const names = Array.from({ length: 5000 }, (_, at) => `name${at}`)
   const text = JSON.stringify({ list: names, object: Object.fromEntries(names.map(name => [name, 1])) }, null, 1)
   const located = parseJsonWithLocations(text)
-  if ('mistakes' in located) throw new Error(located.mistakes[0]?.says)
+  if ('problems' in located) throw new Error(located.problems[0]?.says)
 
   const { result, steps } = await countWork(() =>
     names.map((name, at) => [located.lineOf(['list', at]), located.lineOf(['object', name])]),

@@ -49,7 +49,7 @@ const host = (
     }),
   )
   return {
-    value: { now: 1, clockSkew: [0, 1], rootFreeBytes: 1e10, fullDisks: [], certificates: [], units, ...changes },
+    value: { now: 1, skewSeconds: [0, 1], rootFreeBytes: 1e10, fullDisks: [], certificates: [], units, ...changes },
   }
 }
 const nodes = (
@@ -73,7 +73,7 @@ const agents = (changes: Partial<AgentsSummary> = {}): Pick<ClusterEvidence, 'ag
 const apps = (changes: Partial<AppsSummary> = {}): Pick<ClusterEvidence, 'apps'> => ({
   apps: { value: { all: 2, pods: 0, unhealthy: [], deploying: { deployments: 0, apps: [] }, ...changes } },
 })
-const framework = { id: 'F1', name: 'marathon', canLaunch: true, runningTasks: 3 }
+const framework = { id: 'F1', name: 'marathon', canLaunchTasks: true, runningTasks: 3 }
 const frameworks = (marathon: Partial<typeof framework>, ...others: readonly Partial<typeof framework>[]) => ({
   frameworks: {
     marathonLeader: 'm1',
@@ -97,7 +97,7 @@ const healthy: ClusterEvidence = {
   run: undefined,
   backup: { value: backups },
   nightly: { value: null },
-  localHost: { host: 'desk', cron: undefined, hasStore: true },
+  localHost: { hostName: 'desk', backupCron: undefined, hasBackupStore: true },
   now: new Date('2026-11-20T05:00:00Z'),
 }
 const causes = (changes: Partial<ClusterEvidence>) => diagnoseCluster({ ...healthy, ...changes })
@@ -133,9 +133,9 @@ const hadThreeApps = { backup: { value: { ...backups, appsBefore: { backup: 'OLD
 const crashingDns = {
   unit: 'dcos-net',
   isStopped: false,
-  exit: { exitText: 'exit 1', count: 4, secondsAgo: 1, quote: 'eaddrinuse' },
+  exit: { exitText: 'exit 1', exitCount: 4, secondsAgo: 1, excerpt: 'eaddrinuse' },
 }
-const taskFailure = { app: '/web', agentId: 'S1', host: 'a1', time: '2026-11-20T04:58:00Z', message: 'no such image' }
+const taskFailure = { appId: '/web', agentId: 'S1', host: 'a1', time: '2026-11-20T04:58:00Z', message: 'no such image' }
 
 const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, says: string, next: string]> = {
   run: [paused, 'is paused', 'dcosctl run resume'],
@@ -154,7 +154,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'ZooKeeper on m2 runs standalone',
     'dcosctl node diff m2',
   ],
-  'etcd-unhealthy': [{ unhealthyEtcd: 'm1' }, 'etcd on m1 reports that it is not healthy', 'etcdctl alarm list'],
+  'etcd-unhealthy': [{ unhealthyEtcdNode: 'm1' }, 'etcd on m1 reports that it is not healthy', 'etcdctl alarm list'],
   'tasks-failing': [
     { taskFailures: [taskFailure] },
     'The last task of /web failed on a1: "no such image"',
@@ -187,7 +187,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'compare it',
   ],
   clock: [
-    nodes({ m3: host({ clockSkew: [301, 302] }) }),
+    nodes({ m3: host({ skewSeconds: [301, 302] }) }),
     'The clock of m3 is 300 s off',
     'exec m3 --sudo -- timedatectl',
   ],
@@ -211,7 +211,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'dcosctl node logs m3 --unit dcos-marathon',
   ],
   'port-taken': [
-    zookeeperOfM2({ takenBy, log: 'Address already in use' }),
+    zookeeperOfM2({ portHolder: takenBy, log: 'Address already in use' }),
     'process 994 (nc) has its port 2181',
     'm2 --sudo -- kill 994',
   ],
@@ -248,7 +248,7 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   'no-answer-yet': [masters({ m2: { zookeeper: pending } }), 'm2 has not answered yet', ''],
   unexplained: [agents({ inactive: ['a1'] }), 'connection to a1', 'dcosctl support'],
   'framework-disconnected': [
-    frameworks({ canLaunch: false }),
+    frameworks({ canLaunchTasks: false }),
     'Marathon on m1 is not connected to Mesos',
     'node logs m1',
   ],
@@ -283,10 +283,10 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   ],
   'members-disagree': [
     {
-      comparison: {
+      memberComparison: {
         groups: [['m1', 'm3'], ['m2']],
         hasMajority: true,
-        differences: ['m2 has 5 znodes fewer'],
+        differenceTexts: ['m2 has 5 znodes fewer'],
         notCompared: [],
         leader: 'm1',
         liveMembers: [],
@@ -410,12 +410,12 @@ test('a replicated log is emptied only if all other masters are known to have th
 })
 
 test("no process is ended and no owner changed unless the service's log complains of them", () => {
-  expect(ids(zookeeperOfM2({ takenBy, owners, log: 'OutOfMemoryError' }))).toEqual(['failing'])
+  expect(ids(zookeeperOfM2({ portHolder: takenBy, owners, log: 'OutOfMemoryError' }))).toEqual(['failing'])
 })
 
 test('nobody is told to end systemd, which holds the ports of socket units', () => {
   const holder = (line: string) =>
-    parseNodeDiagnostics(`service zookeeper=2181\ntaken zookeeper=${line}`, String).units[0]?.takenBy
+    parseNodeDiagnostics(`service zookeeper=2181\ntaken zookeeper=${line}`, String).units[0]?.portHolder
 
   expect(holder('2181 994 nc')).toEqual(takenBy)
   expect(holder('2181 1 systemd')).toBeUndefined()
@@ -432,7 +432,7 @@ test('apps that the newest backup lacks are no cause once they are back, and hid
 })
 
 test("the control host's own wrong clock blames no node", () => {
-  expect(ids(nodes(Object.fromEntries(names.map(name => [name, host({ clockSkew: [900, 901] })]))))).toEqual([])
+  expect(ids(nodes(Object.fromEntries(names.map(name => [name, host({ skewSeconds: [900, 901] })]))))).toEqual([])
 })
 
 test('a Marathon without any app gets its znodes while it is stopped: so it finds its tasks again', () => {
@@ -444,7 +444,7 @@ test('a Marathon without any app gets its znodes while it is stopped: so it find
 })
 
 test('a backup is missing when two that were due are', () => {
-  const localHost = { ...healthy.localHost, cron: '0 2 * * 1-5' }
+  const localHost = { ...healthy.localHost, backupCron: '0 2 * * 1-5' }
 
   expect(ids({ localHost, now: monday })).toEqual([])
   expect(ids({ localHost, now: new Date('2026-11-24T05:00:00Z') })).toEqual(['backup-missing'])
@@ -461,9 +461,9 @@ test('after a damaged backup a new one is suggested, but not while it would lack
 })
 
 test('a store is suggested if there is none, and a schedule if there is none', () => {
-  expect(next({ backup: { trouble: 'no store' }, localHost: { ...healthy.localHost, hasStore: false } })).toContain(
-    'store: {',
-  )
+  expect(
+    next({ backup: { trouble: 'no store' }, localHost: { ...healthy.localHost, hasBackupStore: false } }),
+  ).toContain('store: {')
   expect(next({ backup: { value: { newest: null, apps: null, passedOver: [] } } })).toContain('backup schedule --cron')
 })
 
@@ -520,9 +520,9 @@ test('two masters with empty logs lead to a recovery, also while their Mesos is 
   expect(next({ ...starting, ...nodes({ m1: installed, m2: installed, m3: installed }) })).not.toContain('recover')
 })
 
-const exit = (count: number, quote = 'Failed to fetch') => ({
-  exit: { exitText: 'signal ABRT', count, secondsAgo: 5, quote },
-  log: quote,
+const exit = (exitCount: number, excerpt = 'Failed to fetch') => ({
+  exit: { exitText: 'signal ABRT', exitCount, secondsAgo: 5, excerpt },
+  log: excerpt,
   seconds: 2,
 })
 
@@ -567,8 +567,8 @@ test('an agent of the cluster file that Mesos does not list is diagnosed', () =>
 })
 
 test('a disconnected framework is a cause only while it has tasks', () => {
-  expect(ids(frameworks({}, { name: 'kafka', canLaunch: false }))).toEqual(['framework-disconnected'])
-  expect(ids(frameworks({}, { name: 'kafka', canLaunch: false, runningTasks: 0 }))).toEqual([])
+  expect(ids(frameworks({}, { name: 'kafka', canLaunchTasks: false }))).toEqual(['framework-disconnected'])
+  expect(ids(frameworks({}, { name: 'kafka', canLaunchTasks: false, runningTasks: 0 }))).toEqual([])
 })
 
 test('tasks are not missed while agents are away, or apps are deployed', () => {
@@ -579,7 +579,7 @@ test('tasks are not missed while agents are away, or apps are deployed', () => {
 })
 
 const pausedAtGate = (mayHaveStopped: readonly string[] | 'all') => ({
-  run: { ...paused.run, next: ['restart it', 'resume'], paused: { mayHaveStopped, nextAfterCause: ['resume'] } },
+  run: { ...paused.run, next: ['restart it', 'resume'], pausedRun: { mayHaveStopped, nextAfterCause: ['resume'] } },
 })
 
 test('beside a paused run, the cause comes first, then its remedy, then the run', () => {

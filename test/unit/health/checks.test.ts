@@ -35,20 +35,20 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'steps-run': { stepProblem: 'systemctl show ended with exit 1' },
   'clock-in-sync': host({ clock: { isInSync: false, text: 'off by 212 ms' } }),
   'no-swapping': host({ swappedKib: 2000 }),
-  'disk-space': host({ disks: [{ folder: '/var/log', mount: '/', kib: 100_000_000, freeKib: 9_000_000 }] }),
+  'disk-space': host({ disks: [{ folder: '/var/log', mount: '/', totalKib: 100_000_000, freeKib: 9_000_000 }] }),
   'zookeeper-own-disk': host({ disks: [{ folder: zookeeperTransactionsDir, mount: '/', ...disk }] }),
-  'zookeeper-slow-disk': host({ slowSyncs: 2 }),
-  'zookeeper-too-large': host({ tooLarge: 1 }),
-  'kernel-healthy': host({ blocked: 3 }),
-  'masters-close': host({ trips: { ...healthy.host.trips, '127.0.0.12': 31.4 } }),
+  'zookeeper-slow-disk': host({ slowFsyncs: 2 }),
+  'zookeeper-too-large': host({ lenErrorCount: 1 }),
+  'kernel-healthy': host({ hungTasks: 3 }),
+  'masters-close': host({ rttMsByMaster: { ...healthy.host.rttMsByMaster, '127.0.0.12': 31.4 } }),
   requirements: host({ noexec: ['/var/lib/dcos'] }),
-  ipv6: host({ lacksIpv6: true }),
-  distribution: host({ os: 'debian' }),
-  'docker-answers': host({ dockerAnswers: false }),
-  'out-of-memory': host({ outOfMemory: 1 }),
-  'package-swap': host({ brokenSwap: 'install_progress' }),
+  ipv6: host({ lacksNeededIpv6: true }),
+  distribution: host({ osReleaseId: 'debian' }),
+  'docker-answers': host({ isDockerResponsive: false }),
+  'out-of-memory': host({ oomKillCount: 1 }),
+  'package-swap': host({ interruptedPackageSwap: 'install_progress' }),
   'iam-replicated': host({ iamRanges: 3 }),
-  'no-automatic-updates': host({ updates: ['yum-cron.service'] }),
+  'no-automatic-updates': host({ autoUpdaters: ['yum-cron.service'] }),
   'no-unwanted-services': host({ unwantedUnits: ['firewalld'] }),
   'one-docker': { dockers: ['19.03.13', '20.10.7'] },
   'mesos-quorum': { flags: { quorum: '2' } },
@@ -57,7 +57,7 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'overlay-subnets': { wrongOverlayOn: 'a2' },
   'frameworks-connected': { lostFrameworks: ['marathon'] },
   'agents-connected': metric({ 'master/slaves_unreachable': 1 }),
-  'agent-attributes': { agents: [...healthy.agents, { ...agent('10.0.0.4', 1), attributes: [] }] },
+  'agent-attributes': { agents: [...healthy.agents, { ...agent('10.0.0.4', 1), attributeNames: [] }] },
   'reservations-used': { rolesInUse: new Set(['marathon']) },
   'reserved-share': {
     agents: [{ ...agent('10.0.0.1', 1), reserved: { kafka: { cpus: 3, mem: 1024, disk: 0 } } }],
@@ -70,8 +70,8 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   },
   'images-fixed': { apps: [app({ images: ['registry.example/web'] })] },
   'versions-replaced': { apps: [app({ id: '/web-next', labels: { DCOSCTL_REPLACES: '2026-12-01' } })] },
-  'apps-placed': { queued: [{ id: '/large', since: ago(11), waits: 'for-offers' }] },
-  'apps-stay-up': { queued: [{ id: '/loop', since: ago(1), waits: 'after-failures' }] },
+  'apps-placed': { queued: [{ appId: '/large', since: ago(11), waits: 'for-offers' }] },
+  'apps-stay-up': { queued: [{ appId: '/loop', since: ago(1), waits: 'after-failures' }] },
   'backup-fresh': { backup: undefined },
   'backup-intact': {
     damagedBackups: [{ backup: '2026-11-20T020000Z-7f3a', kind: 'damaged', brief: 'damaged', why: 'a is missing' }],
@@ -99,11 +99,11 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'backup-encrypted': { backup: manifestOf({ encryption: 'none' }) },
   'mesos-teardown': { flags: { authenticate_http_readwrite: 'false' }, mastersOpenWithoutLogin: ['m1'] },
   'exhibitor-open': { mastersOpenWithoutLogin: ['m2'] },
-  'zookeeper-password': host({ hasUsualPassword: true }),
+  'zookeeper-password': host({ hasDefaultPassword: true }),
   'security-mode': host({ mode: 'permissive' }),
   'secrets-private': host({ readable: ['/var/lib/dcos/exhibitor/zookeeper'] }),
   certificate: { certificate: new Date('2025-04-26T00:00:00Z') },
-  authority: host({ authorities: [{ subject: 'CN=DC/OS', expiresAt: inDays(12) }] }),
+  authority: host({ caCertificates: [{ subject: 'CN=DC/OS', expiresAt: inDays(12) }] }),
   'tasks-failed': { past: [reading(1)], ...metric({ 'master/tasks_failed': 1000 }) },
   'tasks-lost': { past: [reading(1)], ...metric({ 'master/tasks_lost': 1 }) },
   'agents-stay': { past: [reading(1)], ...metric({ 'master/slave_removals': 1 }) },
@@ -146,8 +146,8 @@ const severityOf = async (id: string, seen: Partial<Seen>) => {
 }
 
 const gib = 1024 * 1024
-const full = (folder: string, kib: number, freeKib: number) =>
-  host({ disks: [{ folder, mount: folder, kib, freeKib }] })
+const full = (folder: string, totalKib: number, freeKib: number) =>
+  host({ disks: [{ folder, mount: folder, totalKib, freeKib }] })
 
 test.each([
   ['number-of-masters', { masters: ['m1', 'm2', 'm3'] }, 'warning'],
@@ -177,7 +177,7 @@ test.each([
   ['znode-size', { backup: undefined }, 'note'],
   ['frameworks-connected', { lostFrameworks: ['kafka'] }, 'warning'],
   ['frameworks-connected', { lostFrameworks: ['kafka', 'marathon'] }, 'error'],
-  ['agent-attributes', { agents: [{ ...agent('10.0.0.1', 1), attributes: [] }] }, 'note'],
+  ['agent-attributes', { agents: [{ ...agent('10.0.0.1', 1), attributeNames: [] }] }, 'note'],
 ] as const)('%s is as bad as what it finds: %j', async (id, seen, severity) => {
   expect(await severityOf(id, seen)).toBe(severity)
 })

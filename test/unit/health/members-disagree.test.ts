@@ -44,7 +44,7 @@ test.each(kinds)('status of %s names the odd member and its cure', async (_, ope
 
 test.each(kinds)('a restore of %s raises no alarm', async (_, open) => {
   const held = { says: 'A restore is under way.', run: { says: 'A restore is under way.', next: [] }, agents: [] }
-  vi.mocked(getLockSummary).mockResolvedValue({ ...held, followed: undefined })
+  vi.mocked(getLockSummary).mockResolvedValue({ ...held, activeRunName: undefined })
 
   expect((await open().status()).causes.map(({ id }) => id)).not.toContain('members-disagree')
 })

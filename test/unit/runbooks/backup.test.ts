@@ -38,8 +38,8 @@ const plans: { readonly [name: string]: DcosPlan } = {
     },
     patience.cluster,
   ),
-  'stopped, 3 masters': buildStopAndCopyBackupPlan(three, { ...options, timing: patience, accepted: [] }),
-  'stopped, 1 master': buildStopAndCopyBackupPlan(one, { ...options, timing: patience, accepted: [outage] }),
+  'stopped, 3 masters': buildStopAndCopyBackupPlan(three, { ...options, timing: patience, acceptedRisks: [] }),
+  'stopped, 1 master': buildStopAndCopyBackupPlan(one, { ...options, timing: patience, acceptedRisks: [outage] }),
   'at rest, all readable': atRest([
     { name: 'm2', epoch: 4, lastZxid: 0x4_0000_0123n },
     { name: 'm1', epoch: 4, lastZxid: 0x4_0000_0120n },

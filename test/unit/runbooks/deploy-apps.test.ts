@@ -48,10 +48,10 @@ const planOf = (mode: 'merge' | 'overwrite' | 'mirror', all = apps): DcosPlan =>
     cluster,
     runbook: 'restore-marathon',
     title: 'Restore /shop',
-    origin: 'the backup',
-    sourceOf: () => source,
+    sourceLabel: 'the backup',
+    getSource: () => source,
     mode,
-    accepted: [],
+    risks: [],
     timeouts: patience,
     remarks: [],
   })
@@ -93,13 +93,13 @@ test('a canary reads as it did before: nothing of the old version is stopped bef
       cluster,
       runbook: 'apply-apps',
       title: 'Deploy /shop/web',
-      origin: 'the files',
-      sourceOf: () => source,
+      sourceLabel: 'the files',
+      getSource: () => source,
       mode: 'overwrite',
-      accepted: [],
+      risks: [],
       timeouts: patience,
       remarks: [],
-      blueGreen: new Map([['/shop/web', { canary: 2, balancers: ['/marathon-lb'] }]]),
+      blueGreenById: new Map([['/shop/web', { canary: 2, lbAppIds: ['/marathon-lb'] }]]),
     },
   )
 
@@ -113,13 +113,13 @@ describe('jobs', () => {
     is,
     fields: [],
     was: is === 'missing' ? [] : ['d1'],
-    runsBy: [],
+    enabledScheduleIds: [],
     dependsOn: [],
     ...more,
   })
   const jobs = [
     job('clean-up', 'same'),
-    job('nightly.report', 'missing', { runsBy: ['nightly'] }),
+    job('nightly.report', 'missing', { enabledScheduleIds: ['nightly'] }),
     job('old', 'surplus'),
     job('sync', 'differs', { fields: ['run.cmd', 'schedule hourly'] }),
   ]

@@ -69,7 +69,7 @@ export function optionsFor(facts: ClusterFacts): UpgradeOptions {
       agent: { within: 600, every: 5, steady: 0 },
     },
     accepted: [],
-    tasks: {
+    taskFacts: {
       idsByAgent: new Map(),
       ending: [],
       accepted: new Map(),

@@ -213,15 +213,15 @@ test.each([
 describe('a backup that has failed is tried again in the same way', () => {
   const { timeouts } = optionsFor(facts)
   const options = { store: '/backups', encryption: 'none' } as const
-  const accepted = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday' }]
+  const acceptedRisks = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday' }]
 
   test.each([
     ['', buildOnlineBackupPlan(facts, { ...options, method: 'files' }, timeouts.cluster)],
     [' --way api', buildOnlineBackupPlan(facts, { ...options, method: 'api' }, timeouts.cluster)],
-    [' --way stopped', buildStopAndCopyBackupPlan(facts, { ...options, timing: timeouts, accepted: [] })],
+    [' --way stopped', buildStopAndCopyBackupPlan(facts, { ...options, timing: timeouts, acceptedRisks: [] })],
     [
       " --way stopped --accept single-master-outage --reason '…'",
-      buildStopAndCopyBackupPlan(factsOf({ masters: 1, agents: 0 }), { ...options, timing: timeouts, accepted }),
+      buildStopAndCopyBackupPlan(factsOf({ masters: 1, agents: 0 }), { ...options, timing: timeouts, acceptedRisks }),
     ],
   ])('dcosctl backup%s', (flags, plan) => {
     const stop = { part: 'backup/take', why: 'step', reason: 'the store is full' } as const

@@ -46,7 +46,7 @@ describe('a hook', () => {
         run: 'r1',
         part: 'hook',
         attempt: 1,
-        repairs: false,
+        mayRepair: false,
         token: 1,
         signal,
         log() {},

@@ -28,12 +28,12 @@ test('each edited setting is named with both values, without credentials, and wi
   const { file, state } = await started()
   const upgrade = { scriptUrl: 'http://bootstrap.example/second.sh?signature=hunter2', agents: { atMost: 5 } }
   const patience = { master: { within: '1h', every: '5s', steady: '10s' } }
-  const frozen = describeSettingsDrift(state, clusterFileSchema.parse({ ...file, upgrade, patience }))
+  const settingsDrift = describeSettingsDrift(state, clusterFileSchema.parse({ ...file, upgrade, patience }))
 
   const error = getRunError({
     run: 'r1',
     state,
-    frozen,
+    settingsDrift,
     outcome: { run: 'paused', stop: { part: 'x', why: 'step', reason: 'it failed' } },
   })
 

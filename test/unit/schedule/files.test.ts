@@ -15,7 +15,7 @@ import fc from '../../utils/fast-check.ts'
 
 const id = '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0'
 
-function scheduleOf(changes: Partial<Schedule['facts']> = {}, mail?: string): Schedule {
+function scheduleOf(changes: Partial<Schedule['facts']> = {}, mailTo?: string): Schedule {
   const facts: Schedule['facts'] = {
     cluster: 'lab',
     id,
@@ -31,10 +31,15 @@ function scheduleOf(changes: Partial<Schedule['facts']> = {}, mail?: string): Sc
   const { launcher, config, home } = facts
   return {
     facts,
-    expression: parseCron(facts.cron),
-    line: { launcher, config, startWithin: facts.system === 'cron' ? '10m' : undefined, waitIfBusy: undefined },
+    cronExpression: parseCron(facts.cron),
+    command: {
+      launcherPath: launcher,
+      configPath: config,
+      maxStartDelay: facts.system === 'cron' ? '10m' : undefined,
+      waitIfBusy: undefined,
+    },
     environment: { HOME: home, PATH: '/usr/bin:/bin' },
-    mail,
+    mailTo,
   }
 }
 
@@ -108,7 +113,7 @@ describe('a file says of itself', () => {
   test('that it is as it was written, and what it is for', () => {
     expect(classifyManagedFile(text)).toMatchObject({
       kind: 'as-written',
-      facts: { cluster: 'lab', id, user: 'dcos', jitter: 600 },
+      metadata: { cluster: 'lab', id, user: 'dcos', jitter: 600 },
     })
   })
 

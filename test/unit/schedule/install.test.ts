@@ -20,19 +20,29 @@ beforeEach(() => {
 afterEach(() => void vi.restoreAllMocks())
 
 /** @param launcher stands in for dcosctl */
-function setUp(launcher: 'true' | 'false') {
-  const home = scratch()
+function setUp(launcherPath: 'true' | 'false') {
+  const homeDir = scratch()
   const { username: user, uid, gid } = userInfo()
-  const [path, config, cron] = [join(home, 'lab.timer'), join(home, 'lab.yaml'), '0 2 * * *']
+  const [path, configPath, cron] = [join(homeDir, 'lab.timer'), join(homeDir, 'lab.yaml'), '0 2 * * *']
   const schedule: Schedule = {
-    facts: { cluster: 'lab', id: 'c-1', system: 'systemd', cron, jitter: 0, user, home, launcher, config },
-    expression: parseCron(cron),
-    line: { launcher, config, startWithin: undefined, waitIfBusy: undefined },
-    environment: { HOME: home, PATH: '/usr/bin:/bin' },
-    mail: undefined,
+    facts: {
+      cluster: 'lab',
+      id: 'c-1',
+      system: 'systemd',
+      cron,
+      jitter: 0,
+      user,
+      home: homeDir,
+      launcher: launcherPath,
+      config: configPath,
+    },
+    cronExpression: parseCron(cron),
+    command: { launcherPath, configPath, maxStartDelay: undefined, waitIfBusy: undefined },
+    environment: { HOME: homeDir, PATH: '/usr/bin:/bin' },
+    mailTo: undefined,
   }
   const made = { schedule, files: [{ path, text: 'our timer' }] }
-  const install = (confirm: string) => installSchedule(made, { name: user, uid, gid, home }, { confirm, show() {} })
+  const install = (confirm: string) => installSchedule(made, { name: user, uid, gid, homeDir }, { confirm, show() {} })
   return { path, install }
 }
 

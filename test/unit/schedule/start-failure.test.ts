@@ -16,23 +16,39 @@ const program = (path: string, script: string) => writeFileSync(path, `#!/bin/sh
 
 function host(system: 'cron' | 'systemd', unit = 'Result=success', journal = '') {
   const home = scratch()
-  const [bin, launcher, config] = [join(home, 'bin'), join(home, 'bin/dcosctl'), join(home, 'lab.yaml')]
+  const [bin, launcherPath, configPath] = [join(home, 'bin'), join(home, 'bin/dcosctl'), join(home, 'lab.yaml')]
   mkdirSync(bin)
-  program(launcher, 'exit 0')
+  program(launcherPath, 'exit 0')
   program(join(bin, 'systemctl'), `printf '%s\\n' ${unit} ExecMainPID=77`)
   program(join(bin, 'journalctl'), `case "$*" in *_PID=77) echo '${journal}';; esac`)
   vi.stubEnv('PATH', `${bin}:${process.env.PATH}`)
   onTestFinished(() => void vi.unstubAllEnvs())
   const user = userInfo().username
-  const facts = { cluster: 'lab', id: '1', system, cron: '0 2 * * *', jitter: 0, user, home, launcher, config }
+  const facts = {
+    cluster: 'lab',
+    id: '1',
+    system,
+    cron: '0 2 * * *',
+    jitter: 0,
+    user,
+    home,
+    launcher: launcherPath,
+    config: configPath,
+  }
   const environment = { HOME: home, PATH: `${bin}:/usr/bin:/bin`, NO_PROXY: 'a=b, 100% $c' }
-  const line = { launcher, config, startWithin: undefined, waitIfBusy: undefined }
-  const files = renderScheduleFiles({ facts, expression: parseCron(facts.cron), line, environment, mail: undefined })
+  const command = { launcherPath, configPath, maxStartDelay: undefined, waitIfBusy: undefined }
+  const files = renderScheduleFiles({
+    facts,
+    cronExpression: parseCron(facts.cron),
+    command,
+    environment,
+    mailTo: undefined,
+  })
   const installed = { system, files: files.map(({ path, text }) => ({ path, seen: classifyManagedFile(text) })) }
   return {
     bin,
-    launcher,
-    config,
+    launcher: launcherPath,
+    config: configPath,
     files,
     environment,
     failure: () => findWhyScheduledBackupCannotStart(installed, facts),

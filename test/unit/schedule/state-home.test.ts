@@ -22,24 +22,24 @@ const makeKey = (environment = process.env) => openAccountSigningKeys({ signers:
 
 /** An account with an empty home. Nothing reaches this machine's own schedules. */
 function host(uid = userInfo().uid) {
-  const home = scratch()
-  const config = join(home, 'lab.yaml')
+  const homeDir = scratch()
+  const config = join(homeDir, 'lab.yaml')
   const file = {
     cluster: { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' },
     masters: [{ name: 'm1', address: '192.0.2.1' }],
     ssh: {},
-    store: { directory: home },
+    store: { directory: homeDir },
     encryption: 'none',
   }
   writeFileSync(config, JSON.stringify(file), { mode: 0o600 })
-  vi.stubEnv('HOME', home)
+  vi.stubEnv('HOME', homeDir)
   for (const name of ['XDG_STATE_HOME', 'SUDO_USER', 'DCOSCTL_SIGNING_KEY']) vi.stubEnv(name, undefined)
-  vi.spyOn(accounts, 'lookUpAccount').mockResolvedValue({ name: 'ops', uid, gid: uid, home })
+  vi.spyOn(accounts, 'lookUpAccount').mockResolvedValue({ name: 'ops', uid, gid: uid, homeDir })
   vi.spyOn(installing, 'installSchedule').mockResolvedValue('installed')
   const found = vi.spyOn(installed, 'findInstalledSchedules').mockResolvedValue([])
   return async (system: 'cron' | 'systemd' = 'systemd') => {
     const notes: string[] = []
-    const { json } = await setUpSchedule({ config, system, cron: '0 4 * * *', plan: false }, home, note =>
+    const { json } = await setUpSchedule({ config, system, cron: '0 4 * * *', plan: false }, homeDir, note =>
       notes.push(note),
     )
     const files = json.files.map(({ path, text }) => ({ path, seen: classifyManagedFile(text) }))

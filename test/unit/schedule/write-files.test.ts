@@ -12,7 +12,7 @@ const unit = 'dcosctl-backup-lab.timer'
 function systemd(...failing: readonly number[]): SystemdTimer & { readonly told: readonly string[] } {
   const told: string[] = []
   return {
-    unit,
+    timerUnit: unit,
     told,
     async systemctl(...args) {
       told.push(args.join(' '))
@@ -123,7 +123,7 @@ test('a file that can not be put back is named', async () => {
   const { files, service, timer, scheduledBefore } = units()
   scheduledBefore()
   const broken: SystemdTimer = {
-    unit,
+    timerUnit: unit,
     async systemctl() {
       rmSync(timer, { force: true })
       mkdirSync(join(timer, 'a folder that no file can replace'), { recursive: true })

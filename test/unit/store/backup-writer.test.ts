@@ -121,7 +121,7 @@ test('a store that loses bytes is found out before the backup counts', async () 
   const put = writer.object('a.json', bytesToStream(Buffer.from('{}')), () => contentOf('known-hosts'))
 
   await expect(put).rejects.toMatchObject({
-    trouble: 'damaged',
+    kind: 'damaged',
     message: expect.stringContaining('does not read back'),
   })
 })

@@ -124,7 +124,7 @@ export function keepsThePromisesOfAStore(
         await event(putting, 'exit')
 
         expect(await keys(store, '')).toEqual([])
-        await expect(store.get('backup/endless')).rejects.toMatchObject({ trouble: 'not-found' })
+        await expect(store.get('backup/endless')).rejects.toMatchObject({ kind: 'not-found' })
         const left = await Array.fromAsync(store.unfinished('backup/'))
         expect(left.map(({ key }) => key.split('/')[0])).toEqual(listsUploads ? ['backup'] : [])
         for (const { discard } of left) await discard()
@@ -134,7 +134,7 @@ export function keepsThePromisesOfAStore(
     test('an object that is not there says so at once', async () => {
       const store = await open()
 
-      await expect(store.get('no/such/key')).rejects.toMatchObject({ name: 'StoreError', trouble: 'not-found' })
+      await expect(store.get('no/such/key')).rejects.toMatchObject({ name: 'StoreError', kind: 'not-found' })
     })
 
     test('ranges count from 0, exclude their end and stop where the object stops', async () => {
@@ -206,10 +206,10 @@ export function keepsThePromisesOfAStore(
     ])('refuses the key %j before it touches anything', async key => {
       const store = await open()
 
-      await expect(store.put(key, bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'bad-key' })
-      await expect(store.get(key)).rejects.toMatchObject({ trouble: 'bad-key' })
-      await expect(store.createExclusive(key, Buffer.from('x'))).rejects.toMatchObject({ trouble: 'bad-key' })
-      await expect(store.delete([key])).rejects.toMatchObject({ trouble: 'bad-key' })
+      await expect(store.put(key, bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ kind: 'bad-key' })
+      await expect(store.get(key)).rejects.toMatchObject({ kind: 'bad-key' })
+      await expect(store.createExclusive(key, Buffer.from('x'))).rejects.toMatchObject({ kind: 'bad-key' })
+      await expect(store.delete([key])).rejects.toMatchObject({ kind: 'bad-key' })
       expect(await keys(store, '')).toEqual([])
     })
 

@@ -22,7 +22,7 @@ test('calls are given up together, take few threads, and work again once the mou
 
   await vi.advanceTimersByTimeAsync(150_000)
 
-  expect(await endings).toMatchObject(Array(32).fill({ reason: { trouble: 'unreachable' } }))
+  expect(await endings).toMatchObject(Array(32).fill({ reason: { kind: 'unreachable' } }))
   await expect(guard(call)).rejects.toThrow('/srv/backups: the file system has not answered')
   mount.resolve()
   await vi.advanceTimersByTimeAsync(0)

@@ -54,11 +54,11 @@ test('a folder that is not there, such as a share that is not mounted, is not ta
   const store = createDirectoryStore(join(await freshFolder(), 'not-mounted'))
 
   await expect(store.check()).rejects.toMatchObject({
-    trouble: 'no-such-place',
+    kind: 'no-such-place',
     remedy: expect.stringContaining('mount'),
   })
-  await expect(store.put('x', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'no-such-place' })
-  await expect(keys(store, '')).rejects.toMatchObject({ trouble: 'no-such-place' })
+  await expect(store.put('x', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ kind: 'no-such-place' })
+  await expect(keys(store, '')).rejects.toMatchObject({ kind: 'no-such-place' })
 })
 
 test('a file where the directory should be is said so', async () => {
@@ -73,7 +73,7 @@ test('a file in the way of a folder is an error and stays', async () => {
   const store = createDirectoryStore(root)
   await store.put('a', bytesToStream(Buffer.from('in the way')))
 
-  await expect(store.put('a/b', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'bad-key' })
+  await expect(store.put('a/b', bytesToStream(Buffer.from('x')))).rejects.toMatchObject({ kind: 'bad-key' })
 
   expect(await readFile(join(root, 'a'), 'utf8')).toBe('in the way')
 })
@@ -104,7 +104,7 @@ test('a symbolic link is neither listed nor followed', async () => {
   const store = createDirectoryStore(root)
 
   expect(await keys(store, '')).toEqual([])
-  await expect(store.get('link')).rejects.toMatchObject({ trouble: 'not-found' })
+  await expect(store.get('link')).rejects.toMatchObject({ kind: 'not-found' })
 })
 
 test('a named pipe in place of a file holds nobody up', async () => {
@@ -128,5 +128,5 @@ test('a folder we may not write to is said so', async () => {
     if (stopBeingRoot) process.seteuid?.(0)
   })
 
-  await expect(createDirectoryStore(root).check()).rejects.toMatchObject({ trouble: 'denied' })
+  await expect(createDirectoryStore(root).check()).rejects.toMatchObject({ kind: 'denied' })
 })

@@ -10,15 +10,15 @@ import type { VerificationLevel, VerificationRecord } from '../../../src/store/v
 const [monday, tuesday] = ['2026-11-23T02:00:00.000Z', '2026-11-24T02:00:00.000Z']
 
 const outcome = (
-  at: string,
+  verifiedAt: string,
   reached: VerificationLevel | undefined,
   failed?: VerificationLevel,
 ): VerificationOutcome => ({
   backup: '2026-11-20T020000Z-7f3a',
   clusterId: 'id',
-  at,
+  verifiedAt,
   reached,
-  failed: failed && { level: failed, why: 'it broke' },
+  failure: failed && { level: failed, why: 'it broke' },
 })
 const drilledOnMonday: VerificationRecord = mergeVerificationResult(undefined, outcome(monday, 'drilled'))
 

@@ -83,7 +83,7 @@ export async function keepsThePromisesOfS3(
       const store = await openStore({ ...address, accessKey: 'NOBODY' })
 
       await expect(store.check()).rejects.toMatchObject({
-        trouble: 'denied',
+        kind: 'denied',
         message: expect.stringContaining('with access key NOBODY'),
       })
     })
@@ -95,7 +95,7 @@ export async function keepsThePromisesOfS3(
       const error = await store.check().catch(error => error)
 
       expect(error).toMatchObject({
-        trouble: 'denied',
+        kind: 'denied',
         message: expect.stringMatching(/secret is not the right one with access key (LABKEY|DOUBLEKEY)/),
       })
       expect(inspect(error, { depth: 10 })).not.toContain('not-the-secret')
@@ -104,7 +104,7 @@ export async function keepsThePromisesOfS3(
     test('a bucket that is not there is named', async () => {
       const store = await openStore(await fresh({ bucket: 'nowhere' }))
 
-      const asked = { trouble: 'no-such-place', message: expect.stringContaining('there is no bucket nowhere') }
+      const asked = { kind: 'no-such-place', message: expect.stringContaining('there is no bucket nowhere') }
       await expect(keys(store, '')).rejects.toMatchObject(asked)
       if (makesMissingBuckets) return
       await expect(store.check()).rejects.toMatchObject(asked)
@@ -115,7 +115,7 @@ export async function keepsThePromisesOfS3(
       const store = await openStore(await fresh({ endpoint: 'http://127.0.0.1:9', timeouts: shortPatience }))
 
       await expect(store.check()).rejects.toMatchObject({
-        trouble: 'unreachable',
+        kind: 'unreachable',
         message: expect.stringContaining('http://127.0.0.1:9 does not answer'),
       })
     })
@@ -123,7 +123,7 @@ export async function keepsThePromisesOfS3(
     test('a storage class that the server does not know fails the check', async () => {
       const store = await openStore(await fresh({ storageClass: 'COLD' }))
 
-      await expect(store.check()).rejects.toMatchObject({ trouble: 'unsupported' })
+      await expect(store.check()).rejects.toMatchObject({ kind: 'unsupported' })
     })
 
     test.for(kmsKey ? [1_000, 12_000_000] : [])('%i bytes are kept under KMS when asked for', async bytes => {
@@ -169,7 +169,7 @@ export async function keepsThePromisesOfS3(
       expect(await locked.keptUntil('missing')).toBeUndefined()
       expect(await plain.keptUntil('key')).toBeUndefined()
       expect(await locked.staysAfterRemoval()).toMatchObject({
-        isCertain: true,
+        keepsAllVersions: true,
         message: expect.stringMatching(/^bucket locked-told keeps old versions/),
       })
       expect(await plain.staysAfterRemoval()).toBeUndefined()

@@ -13,7 +13,7 @@ test.for([
 ])('%s: %s', ([code, why, next]) => {
   const error = s3Error(place, "can't list", Object.assign(new Error('said by Node'), { code }))
 
-  expect(error.trouble).toBe('unreachable')
+  expect(error.kind).toBe('unreachable')
   expect(error.message).toContain(why)
   expect(error.remedy).toContain(next)
 })

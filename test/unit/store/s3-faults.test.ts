@@ -67,14 +67,14 @@ test.for(operations.flatMap(on => passing.map(fault => [on, fault] as const)))(
 
     const error = await everything(store).catch((thrown: unknown) => thrown)
 
-    expect(error).toMatchObject({ name: 'StoreError', trouble: troubles[fault.name] })
+    expect(error).toMatchObject({ name: 'StoreError', kind: errorKinds[fault.name] })
     expect(String(error)).toMatch(/can't (write|read|list|create|remove)/)
     expect(String(error)).not.toContain('UnknownError')
     expect(error).toHaveProperty('remedy', expect.stringMatching(/\w/))
   },
 )
 
-const troubles: Partial<Record<Fault['name'], string>> = {
+const errorKinds: Partial<Record<Fault['name'], string>> = {
   'slow-down': 'busy',
   'internal-error': 'other',
   reset: 'unreachable',
@@ -88,7 +88,7 @@ describe('trying again', () => {
     const { double, store } = await doubleStore()
     double.inject({ fault: { name: 'slow-down' }, on: 'GetObject' })
 
-    await expect(store.get('key')).rejects.toMatchObject({ trouble: 'busy' })
+    await expect(store.get('key')).rejects.toMatchObject({ kind: 'busy' })
 
     expect(double.requests).toHaveLength(shortPatience.attempts)
     const pauses = double.requests.slice(1).map(({ at }, index) => at - (double.requests[index]?.at ?? 0))
@@ -112,8 +112,8 @@ describe('trying again', () => {
   })
 
   test.for([
-    [{ name: 'expired-credentials' }, { trouble: 'denied', message: expect.stringContaining('session has expired') }],
-    [{ name: 'precondition-failed' }, { trouble: 'other', message: expect.stringContaining('has been replaced') }],
+    [{ name: 'expired-credentials' }, { kind: 'denied', message: expect.stringContaining('session has expired') }],
+    [{ name: 'precondition-failed' }, { kind: 'other', message: expect.stringContaining('has been replaced') }],
   ] as const)('does not happen for $0.name, which would only come again', async ([fault, error]) => {
     const { double, store } = await doubleStore()
     double.inject({ fault })
@@ -188,7 +188,7 @@ describe('an upload in parts', () => {
       await store.put('large', bytesToStream(Buffer.from('before')))
       double.inject({ fault: { name: 'internal-error' }, on })
 
-      await expect(store.put('large', bytesToStream(twoParts))).rejects.toMatchObject({ trouble: 'other' })
+      await expect(store.put('large', bytesToStream(twoParts))).rejects.toMatchObject({ kind: 'other' })
 
       expect(await Array.fromAsync(store.unfinished(''))).toEqual([])
       expect(String(await readStreamToBuffer(await store.get('large'), 10))).toBe('before')
@@ -212,7 +212,7 @@ describe('an upload in parts', () => {
     double.inject({ fault: { name: 'slow-down' }, on: 'UploadPart' })
     const mend = double.inject({ fault: { name: 'internal-error' }, on: 'AbortMultipartUpload' })
 
-    await expect(store.put('large', bytesToStream(twoParts))).rejects.toMatchObject({ trouble: 'busy' })
+    await expect(store.put('large', bytesToStream(twoParts))).rejects.toMatchObject({ kind: 'busy' })
 
     mend()
     expect((await Array.fromAsync(store.unfinished(''))).map(({ key }) => key)).toEqual(['large'])
@@ -237,7 +237,7 @@ describe('reading', () => {
     double.inject({ fault: { name: 'silent', in: 'headers' }, on: 'GetObject', from: 2 })
     double.inject({ fault: { name: 'silent', in: 'body' }, on: 'GetObject', times: 1 })
 
-    await expect(Array.fromAsync(await store.get('key'))).rejects.toMatchObject({ trouble: 'unreachable' })
+    await expect(Array.fromAsync(await store.get('key'))).rejects.toMatchObject({ kind: 'unreachable' })
   })
 
   test('of a body that trickles for longer than silence may last goes to its end', async () => {
@@ -282,7 +282,7 @@ describe('a server that lies', () => {
       const { double, store } = await doubleStore()
       double.inject({ fault, on: 'GetObject', key: 'mesos/' })
 
-      await expect(writeSample(store, { readBack: true })).rejects.toMatchObject({ trouble: 'damaged' })
+      await expect(writeSample(store, { readBack: true })).rejects.toMatchObject({ kind: 'damaged' })
 
       expect((await listBackups(store, cluster)).whole).toEqual([])
     },

@@ -70,7 +70,7 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
     `${oldest} is kept: it is archived`,
   ])
   await expect(verifyBackupAgainstManifest(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
-    trouble: 'archived',
+    kind: 'archived',
     remedy: expect.stringContaining('restore-object'),
   })
 })
@@ -88,7 +88,7 @@ test.for([
 ] as const)('storage class %s fails the check before a backup begins', async ([storageClass, advice]) => {
   const store = await openStore(addressWith((await doubleStore()).double, { storageClass }))
 
-  await expect(store.check()).rejects.toMatchObject({ trouble: 'unsupported', remedy: expect.stringContaining(advice) })
+  await expect(store.check()).rejects.toMatchObject({ kind: 'unsupported', remedy: expect.stringContaining(advice) })
   expect(await Array.fromAsync(store.list(''))).toEqual([])
 })
 

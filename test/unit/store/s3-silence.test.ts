@@ -88,7 +88,7 @@ describe('on the double', () => {
     double.inject({ fault: { name: 'silent', in: 'headers' }, on: 'UploadPart' })
 
     await expect(store.put('large', bytesToStream(Buffer.alloc(6_000_000)))).rejects.toMatchObject({
-      trouble: 'unreachable',
+      kind: 'unreachable',
       message: expect.stringContaining('does not answer'),
     })
   })
@@ -98,7 +98,7 @@ describe('on the double', () => {
     const { options, accessKey, secretKey } = addressOf(double, { ...shortPatience, answerTimeoutMs: 1 })
     const credentials = { accessKeyId: accessKey, secretAccessKey: new Secret(secretKey) }
     const sdk = await import('../../../src/store/s3-sdk.ts')
-    const client = createS3Client(sdk, { ...options, credentials }, { environment: {}, warn() {} })
+    const client = createS3Client(sdk, { ...options, credentials }, { env: {}, warn() {} })
 
     const put = client.send(new sdk.PutObjectCommand({ Bucket: 'backups', Key: 'key', Body: Buffer.alloc(5_000_000) }))
 

@@ -158,7 +158,7 @@ test('progress counts up to the whole', async () => {
 
   await verifyBackupAgainstManifest(store, 'prod', backup, {
     level: 'stored',
-    progress: ({ bytes }) => seen.push(bytes),
+    onProgress: ({ bytes }) => seen.push(bytes),
   })
 
   expect(seen).toHaveLength(3)

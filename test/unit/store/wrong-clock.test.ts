@@ -199,19 +199,19 @@ describe("a run's last check", () => {
 })
 
 describe('a new backup is dated by', () => {
-  const usual = { storeMs: undefined, isBucket: false, newestBackupMs: -dayMs }
+  const usual = { storeMs: undefined, isS3Store: false, newestBackupMs: -dayMs }
 
   test.each([
-    ['the masters, if the store agrees with them', { mastersMs: hourMs, storeMs: hourMs }, hourMs],
-    ['this host, if a bucket agrees with it', { mastersMs: -hourMs, storeMs: 0, isBucket: true }, 0],
-    ['the earlier time, if only a directory agrees with this host', { mastersMs: -hourMs, storeMs: 0 }, -hourMs],
-    ['this host, if the masters are ahead', { mastersMs: 300 * dayMs, storeMs: 0 }, 0],
+    ['the masters, if the store agrees with them', { mastersOffsetMs: hourMs, storeMs: hourMs }, hourMs],
+    ['this host, if a bucket agrees with it', { mastersOffsetMs: -hourMs, storeMs: 0, isS3Store: true }, 0],
+    ['the earlier time, if only a directory agrees with this host', { mastersOffsetMs: -hourMs, storeMs: 0 }, -hourMs],
+    ['this host, if the masters are ahead', { mastersOffsetMs: 300 * dayMs, storeMs: 0 }, 0],
     [
       'the later time, if this host is before the last backup',
-      { mastersMs: 30 * dayMs, newestBackupMs: 29 * dayMs },
+      { mastersOffsetMs: 30 * dayMs, newestBackupMs: 29 * dayMs },
       30 * dayMs,
     ],
-    ['this host, if the masters are before the last backup', { mastersMs: -30 * dayMs }, 0],
+    ['this host, if the masters are before the last backup', { mastersOffsetMs: -30 * dayMs }, 0],
   ])('%s', (_, offsets, wantedMs) => {
     expect(chooseClockOffsetMs({ ...usual, ...offsets })).toBe(wantedMs)
   })

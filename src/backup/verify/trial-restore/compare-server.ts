@@ -33,7 +33,7 @@ export interface ScratchServerComparison {
 
 interface CompareOptions {
   /** The expected tree, replayed by the rules of the running server, not of the version that wrote the files. */
-  readonly state: DataTree
+  readonly expectedTree: DataTree
   /** The last transaction in `state`. */
   readonly zxid: bigint
   readonly progress?: (comparedCount: number) => void
@@ -41,7 +41,7 @@ interface CompareOptions {
 
 const maxReportedDifferences = 20
 /** The limits on concurrent reads: enough requests to keep the server busy, and a cap on the data held in memory. */
-const inFlightLimits = { requests: 256, bytes: 4 * 1024 * 1024 }
+const inFlightLimits = { maxRequests: 256, maxBytes: 4 * 1024 * 1024 }
 /** The session timeout that we request. The server grants 60 s, and gets a third of this time for the handshake. */
 const sessionMs = 90_000
 
@@ -52,31 +52,31 @@ const sessionMs = 90_000
  */
 export async function compareScratchZookeeperWithBackup(
   connection: Duplex,
-  { state, zxid, progress }: CompareOptions,
+  { expectedTree, zxid, progress }: CompareOptions,
 ): Promise<ScratchServerComparison> {
   const dialTarget = { name: 'the scratch ZooKeeper', connect: async () => connection }
-  const client = await openBatchClient({ dial: [dialTarget], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
+  const client = await openBatchClient({ endpoints: [dialTarget], timeoutMs: sessionMs, auth: scratchSuperUserAuth })
   const differences: Difference[] = []
   const exclusionLabels = new Set<string>()
   let diffCount = 0
-  let znodes = 0
+  let comparedCount = 0
   const compareZnode = (znodeKey: string, backupZnode: Znode, servedZnode: Znode | undefined): void => {
-    znodes++
-    progress?.(znodes)
-    for (const { field, actual, expected } of differingFields(backupZnode, servedZnode, state.rules)) {
-      const exclusionLabel = exclusionFor(znodeKey, field)
+    comparedCount++
+    progress?.(comparedCount)
+    for (const { fieldName, actual, expected } of differingFields(backupZnode, servedZnode, expectedTree.rules)) {
+      const exclusionLabel = exclusionFor(znodeKey, fieldName)
       if (exclusionLabel !== undefined) {
         exclusionLabels.add(exclusionLabel)
         continue
       }
       diffCount++
       if (differences.length < maxReportedDifferences)
-        differences.push({ path: znodeKeyToPath(znodeKey), saw: `${field} ${actual}`, wanted: expected })
+        differences.push({ path: znodeKeyToPath(znodeKey), saw: `${fieldName} ${actual}`, wanted: expected })
       return
     }
   }
   try {
-    await readEachServedZnode(client, state, compareZnode)
+    await readEachServedZnode(client, expectedTree, compareZnode)
     // Opening our session must be the server's only new transaction. Any other, such as an expired session, would show
     // up as a difference.
     if (client.zxid !== zxid + 1n)
@@ -86,14 +86,14 @@ export async function compareScratchZookeeperWithBackup(
   } finally {
     await client.close()
   }
-  return { znodes, differences, differing: diffCount, excluded: [...exclusionLabels].sort() }
+  return { znodes: comparedCount, differences, differing: diffCount, excluded: [...exclusionLabels].sort() }
 }
 
 /** Asks the server for each znode of `backupTree`, many at once. `served` is undefined if the server lacks it. */
 export async function readEachServedZnode(
   client: BatchClient,
   backupTree: DataTree,
-  visit: (znodeKey: string, backupZnode: Znode, servedZnode: Znode | undefined) => void,
+  onZnode: (znodeKey: string, backupZnode: Znode, servedZnode: Znode | undefined) => void,
 ): Promise<void> {
   const limiter = new InFlightRequestLimiter(inFlightLimits)
   for await (const [znodeKey, backupZnode] of backupTree.znodes()) {
@@ -102,7 +102,7 @@ export async function readEachServedZnode(
     await limiter.waitForCapacity(dataBytes)
     limiter.add(
       dataBytes,
-      readZnode(client, znodeKey || '/').then(servedZnode => visit(znodeKey, znodeCopy, servedZnode)),
+      readZnode(client, znodeKey || '/').then(servedZnode => onZnode(znodeKey, znodeCopy, servedZnode)),
     )
   }
   await limiter.drain()
@@ -124,7 +124,7 @@ function readZnode(client: BatchClient, path: ByteString): Promise<Znode | undef
 }
 
 interface Field {
-  readonly field: string
+  readonly fieldName: string
   readonly actual: string
   readonly expected: string
 }
@@ -132,19 +132,19 @@ interface Field {
 /** Yields the fields that differ. A missing znode counts as one field. */
 export function* differingFields(znode: Znode, served: Znode | undefined, rules: ReplayRulesVersion): Generator<Field> {
   if (!served) {
-    yield { field: 'znode', actual: 'nothing there', expected: 'a znode' }
+    yield { fieldName: 'znode', actual: 'nothing there', expected: 'a znode' }
     return
   }
-  const sizeOf = (znodeData: Buffer | null) => (znodeData === null ? 'null' : `${znodeData.length} B`)
+  const formatSize = (znodeData: Buffer | null) => (znodeData === null ? 'null' : `${znodeData.length} B`)
   if (!isSameZnodeData(served.data, znode.data))
-    yield { field: 'data', actual: sizeOf(served.data), expected: `${sizeOf(znode.data)} of other bytes` }
+    yield { fieldName: 'data', actual: formatSize(served.data), expected: `${formatSize(znode.data)} of other bytes` }
   const servedAclText = formatAcl(served.acl)
   const wantedAclText = formatAcl(znode.acl)
-  if (servedAclText !== wantedAclText) yield { field: 'ACL', actual: servedAclText, expected: wantedAclText }
+  if (servedAclText !== wantedAclText) yield { fieldName: 'ACL', actual: servedAclText, expected: wantedAclText }
   const wantedZnode = { ...znode, ephemeralOwner: getClientVisibleOwner(znode.ephemeralOwner, rules) }
-  for (const field of znodeStatFields)
-    if (served[field] !== wantedZnode[field])
-      yield { field, actual: formatStatValue(served[field]), expected: formatStatValue(wantedZnode[field]) }
+  for (const fieldName of znodeStatFields)
+    if (served[fieldName] !== wantedZnode[fieldName])
+      yield { fieldName, actual: formatStatValue(served[fieldName]), expected: formatStatValue(wantedZnode[fieldName]) }
 }
 
 const formatStatValue = (value: bigint | number): string =>

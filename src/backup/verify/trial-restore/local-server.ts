@@ -38,14 +38,14 @@ export async function findLocalZookeeperInstall(home: string | undefined): Promi
 const supervisorScript = readScript(import.meta, 'supervise.sh')
 
 async function startLocalScratchServer(
-  { java, classPath }: ZookeeperInstall,
+  { javaPath, classPath }: ZookeeperInstall,
   options: ScratchServerOptions,
 ): Promise<ScratchServer> {
   const { folder, port } = options
   const configPath = join(folder, scratchConfigFileName)
   await writeFile(configPath, buildScratchConfig(options), { mode: 0o600 })
   await rm(join(folder, 'ended'), { force: true })
-  const javaCommand = [java, ...buildScratchJavaOptions(options), '-cp', classPath, zookeeperMainClass, configPath]
+  const javaCommand = [javaPath, ...buildScratchJavaOptions(options), '-cp', classPath, zookeeperMainClass, configPath]
   const script = withVariables(supervisorScript, { folder, log: join(folder, scratchLogFileName) })
   const supervisor = spawn('/bin/sh', ['-c', script, 'dcosctl-drill', 'nice', '-n', '10', ...javaCommand], {
     stdio: ['pipe', 'ignore', 'ignore'],
@@ -92,9 +92,9 @@ export async function prepareLocalTrialRestore(
   const zookeeperInstall = await findLocalZookeeperInstall(zookeeperHome).catch(error => {
     throw refuse(errorMessage(error))
   })
-  const neededBytes = estimateScratchHeapMb(unpackedFiles.snapshotBytes) * mebibyte
-  if (process.availableMemory() < neededBytes)
-    throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(neededBytes)}`)
+  const heapBytes = estimateScratchHeapMb(unpackedFiles.snapshotBytes) * mebibyte
+  if (process.availableMemory() < heapBytes)
+    throw refuse(`${formatBytes(process.availableMemory())} of memory available, wanted ${formatBytes(heapBytes)}`)
   return {
     label: 'on this host',
     start: options => startLocalScratchServer(zookeeperInstall, { ...options, folder: unpackedFiles.folder }),

@@ -20,7 +20,7 @@ export interface ScratchServer {
 
 export interface RunningScratchServer {
   readonly server: ScratchServer
-  readonly version: string
+  readonly serverVersion: string
   readonly zxid: bigint
 }
 
@@ -106,7 +106,7 @@ export async function waitUntilScratchServerServes(
   const deadlineMs = performance.now() + startupTimeoutMs(bytesToLoad)
   for (;;) {
     const serverState = await srvrOf(server)
-    if (serverState) return { server, version: serverState.version ?? 'unknown', zxid: serverState.zxid }
+    if (serverState) return { server, serverVersion: serverState.version ?? 'unknown', zxid: serverState.zxid }
     const exitLogTail = await server.hasEnded()
     if (exitLogTail !== undefined) throw new ScratchServerExitedError(exitLogTail)
     if (performance.now() > deadlineMs)
@@ -128,14 +128,14 @@ const srvrOf = async (server: ScratchServer): Promise<ZookeeperServerState | und
 
 export class ScratchServerExitedError extends OperationError {
   override readonly name = 'ScratchServerExitedError'
-  readonly log: string
-  constructor(log: string) {
-    super(`the scratch ZooKeeper ended by itself: ${lastError(log)}`)
-    this.log = log
+  readonly serverLog: string
+  constructor(serverLog: string) {
+    super(`the scratch ZooKeeper ended by itself: ${lastError(serverLog)}`)
+    this.serverLog = serverLog
   }
   /** True if another process was using the port. */
   get portWasTaken(): boolean {
-    return this.log.includes('Address already in use')
+    return this.serverLog.includes('Address already in use')
   }
 }
 
@@ -151,14 +151,14 @@ export const findZookeeperInstallScript = withVariables(readScript(import.meta, 
 })
 
 export interface ZookeeperInstall {
-  readonly java: string
+  readonly javaPath: string
   readonly classPath: string
 }
 
 /** Parses the output of `findZookeeperInstallScript`. @throws Error if it is malformed */
 export function parseZookeeperInstall(stdout: string): ZookeeperInstall {
-  const [java, classPath] = stdout.split('\n')
-  if (!java?.startsWith('/') || !classPath)
+  const [javaPath, classPath] = stdout.split('\n')
+  if (!javaPath?.startsWith('/') || !classPath)
     throw new OperationError(`no java and no class path: ${JSON.stringify(stdout)}`)
-  return { java, classPath }
+  return { javaPath, classPath }
 }

@@ -14,7 +14,7 @@ const { count, either, flag, int, list, name, object, path, port, portName, requ
 
 export const commandFieldShape = either(
   command =>
-    command.at('shell').isThere
+    command.at('shell').isSet
       ? object({ shell: requiredText() })
       : object({ argv: list(text(), { required: true, min: 1 }) }),
   { required: true },
@@ -79,18 +79,17 @@ export const podHealthCheckFieldShapes: FieldShapes = {
 export const findHealthChecksWithoutPort = (
   app: Pick<DefinitionValueWithPath, 'at'>,
 ): readonly DefinitionValueWithPath[] =>
-  app.at('healthChecks').items.filter(check => !['command', 'port', 'portIndex'].some(name => check.at(name).isThere))
+  app.at('healthChecks').items.filter(check => !['command', 'port', 'portIndex'].some(field => check.at(field).isSet))
 
 export function validateAppChecks(draft: DefinitionUnderValidation): void {
   const { original } = draft
   const hasPortMappings =
-    draft.at('container', 'portMappings').isThere &&
-    (original.at('container').isThere || original.at('ipAddress').isThere)
-  for (const check of findHealthChecksWithoutPort(draft)) {
-    if (hasPortMappings || original.at('portDefinitions').items.length > 0) draft.set(check.at('portIndex'), 0)
-    else if (/^(HTTPS?|TCP)$/.test(check.at('protocol').text ?? ''))
+    draft.at('container', 'portMappings').isSet && (original.at('container').isSet || original.at('ipAddress').isSet)
+  for (const portlessCheck of findHealthChecksWithoutPort(draft)) {
+    if (hasPortMappings || original.at('portDefinitions').items.length > 0) draft.set(portlessCheck.at('portIndex'), 0)
+    else if (/^(HTTPS?|TCP)$/.test(portlessCheck.at('protocol').text ?? ''))
       draft.warn(
-        check,
+        portlessCheck,
         'If the app is created by POST, this check gets no port and never succeeds.',
         'add "portIndex": 0',
       )
@@ -105,7 +104,7 @@ export function validateAppChecks(draft: DefinitionUnderValidation): void {
       'keep one of them',
       issueReportedAtDefinitionRoot,
     )
-  if (draft.at('check').isThere) generalCheck(draft, draft.at('check'))
+  if (draft.at('check').isSet) generalCheck(draft, draft.at('check'))
   readinessChecks(draft, draft.at('readinessChecks'))
 }
 
@@ -113,11 +112,11 @@ function checkPort(
   draft: DefinitionUnderValidation,
   check: DefinitionValueWithPath,
   messageSubject: string,
-  reportedAt = check.path,
+  reportedPath = check.path,
 ): void {
   const portIndex = check.at('portIndex').number
   const ports = getAppPorts(draft).length
-  if (portIndex === undefined ? check.at('port').isThere || ports === 1 : portIndex < ports) return
+  if (portIndex === undefined ? check.at('port').isSet || ports === 1 : portIndex < ports) return
   const suggestion =
     ports === 0 ? 'give the app a port' : `set "portIndex" to ${ports === 1 ? 0 : `one of 0 to ${ports - 1}`}`
   draft.refuse(
@@ -126,14 +125,14 @@ function checkPort(
     suggestion,
     {
       message: `The check names ${portIndex === undefined ? 'no port' : `port ${portIndex}`}, and the app has ${['no port', 'only port 0'][ports] ?? `ports 0 to ${ports - 1}`}.`,
-      reportedAt,
+      reportedAt: reportedPath,
     },
   )
 }
 
 function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
   const { text: protocol = '' } = check.at('protocol')
-  const hasCommand = check.at('command').isThere
+  const hasCommand = check.at('command').isSet
   const contextText = `in a check by ${protocol}`
   if (
     check.at('ipProtocol').text === 'IPv6' &&
@@ -144,7 +143,7 @@ function healthCheck(draft: DefinitionUnderValidation, check: DefinitionValueWit
       'IPv6 can only be used for container type DOCKER and Mesos http/https/tcp health checks',
       'remove "ipProtocol"',
     )
-  if (hasCommand && (check.at('path').isThere || check.at('port').isThere))
+  if (hasCommand && (check.at('path').isSet || check.at('port').isSet))
     draft.refuse(check, 'Invalid combination of HealthCheck parameters', 'remove "path" and "port"', issueCausesHttp500)
   else if (hasCommand && protocol !== 'COMMAND')
     draft.refuse(
@@ -172,7 +171,7 @@ const getCheckMethods = (check: DefinitionValueWithPath): readonly DefinitionVal
 const oneMethodSuggestion = 'write exactly one of "http", "tcp" and "exec"'
 
 function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWithPath): void {
-  const argv = check.at('exec', 'command', 'argv')
+  const argvField = check.at('exec', 'command', 'argv')
   const [checkMethod, ...otherMethods] = getCheckMethods(check)
   if (!checkMethod || otherMethods.length > 0)
     draft.refuse(
@@ -181,7 +180,7 @@ function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWi
       oneMethodSuggestion,
       issueCausesHttp500,
     )
-  else if (!check.at('exec').isThere) checkPort(draft, checkMethod, 'check port index')
+  else if (!check.at('exec').isSet) checkPort(draft, checkMethod, 'check port index')
   if (draft.at('container', 'type').text === 'DOCKER')
     draft.refuse(
       check,
@@ -189,10 +188,10 @@ function generalCheck(draft: DefinitionUnderValidation, check: DefinitionValueWi
       'use "healthChecks", or "type": "MESOS"',
       issueReportedAtDefinitionRoot,
     )
-  if (argv.isThere)
+  if (argvField.isSet)
     draft.refuse(
-      argv,
-      `ArgvList(List(${argv.items.map(({ text }) => text).join(', ')})) (of class mesosphere.marathon.state.ArgvList)`,
+      argvField,
+      `ArgvList(List(${argvField.items.map(({ text }) => text).join(', ')})) (of class mesosphere.marathon.state.ArgvList)`,
       'write "shell" instead of "argv"',
       {
         kind: 'breaks',
@@ -212,10 +211,10 @@ function checkTimeout(draft: DefinitionUnderValidation, check: DefinitionValueWi
     )
 }
 
-function readinessChecks(draft: DefinitionUnderValidation, checks: DefinitionValueWithPath): void {
-  const { items, path } = checks
+function readinessChecks(draft: DefinitionUnderValidation, readinessChecksField: DefinitionValueWithPath): void {
+  const { items, path } = readinessChecksField
   if (items.length > 1)
-    draft.refuse(checks, `got ${items.length}, expected 1 or less`, 'keep one of them', {
+    draft.refuse(readinessChecksField, `got ${items.length}, expected 1 or less`, 'keep one of them', {
       reportedAt: [...path, 'size'],
     })
   for (const check of items) {
@@ -234,12 +233,12 @@ export function validatePodChecks(draft: DefinitionUnderValidation): void {
   for (const container of draft.at('containers').items) {
     draft.ignore(container.at('check'), 'in a pod', 'use "healthCheck"')
     const healthCheckField = container.at('healthCheck')
-    if (!healthCheckField.isThere) continue
+    if (!healthCheckField.isSet) continue
     checkTimeout(draft, healthCheckField)
     if (getCheckMethods(healthCheckField).length !== 1)
       draft.refuse(healthCheckField, 'Only one of http, tcp, or command may be specified', oneMethodSuggestion)
     for (const checkedEndpoint of pluckFieldFromEachItem(getCheckMethods(healthCheckField), 'endpoint'))
-      if (!container.at('endpoints').items.some(declared => declared.at('name').text === checkedEndpoint.text))
+      if (!container.at('endpoints').items.some(podEndpoint => podEndpoint.at('name').text === checkedEndpoint.text))
         draft.refuse(checkedEndpoint, 'contained in the container endpoints', 'add it to "endpoints"', {
           message: `The container has no endpoint ${checkedEndpoint.text}.`,
         })

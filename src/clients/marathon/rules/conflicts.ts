@@ -26,12 +26,12 @@ export const findDefinitionConflicts = (appsAndPods: readonly Member[]): readonl
 ]
 
 const conflict = (
-  id: string,
-  path: DefinitionIssue['path'],
+  appOrPodId: string,
+  fieldPath: DefinitionIssue['path'],
   reason: string,
   advice: string,
   message = `${reason}.`,
-): DefinitionConflict => ({ id, kind: 'invalid', path, reportedAt: [], reason, advice, message })
+): DefinitionConflict => ({ id: appOrPodId, kind: 'invalid', path: fieldPath, reportedAt: [], reason, advice, message })
 
 function* findIdConflicts(appsAndPods: readonly Member[]): Iterable<DefinitionConflict> {
   const kindById = new Map(appsAndPods.map(({ id, kind }) => [id, kind]))
@@ -41,12 +41,12 @@ function* findIdConflicts(appsAndPods: readonly Member[]): Iterable<DefinitionCo
       yield conflict(id, ['id'], 'Applications and Pods may not share the same id', suggestion)
     const clashingGroupId = getAncestorGroupIds(id).find(groupId => kindById.has(groupId))
     if (clashingGroupId === undefined) continue
-    const reason = `Groups and ${kindById.get(clashingGroupId) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
+    const marathonErrorText = `Groups and ${kindById.get(clashingGroupId) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
     for (const conflictId of [clashingGroupId, id])
       yield conflict(
         conflictId,
         ['id'],
-        reason,
+        marathonErrorText,
         suggestion,
         `${clashingGroupId} is the id of a group, and of an app or pod in ${getParentGroupId(clashingGroupId)}.`,
       )
@@ -90,7 +90,7 @@ function findDependencyCycle(apps: readonly Member[]): readonly DefinitionConfli
   for (const { id, dependsOn } of apps.filter(app => app.dependsOn.length > 0)) {
     dependenciesById.set(
       id,
-      dependsOn.flatMap(dependency => [dependency, `${dependency}/`]),
+      dependsOn.flatMap(dependencyId => [dependencyId, `${dependencyId}/`]),
     )
     for (const groupId of ['', ...getAncestorGroupIds(id)]) {
       const groupAppIds = dependenciesById.get(`${groupId}/`) ?? []
@@ -99,15 +99,15 @@ function findDependencyCycle(apps: readonly Member[]): readonly DefinitionConfli
     }
   }
   for (const startId of dependenciesById.keys()) {
-    const stack = [startId]
+    const idStack = [startId]
     const idsOnStack = new Set([startId])
-    for (let currentId = stack.at(-1); currentId !== undefined; currentId = stack.at(-1)) {
+    for (let currentId = idStack.at(-1); currentId !== undefined; currentId = idStack.at(-1)) {
       const nextId = dependenciesById.get(currentId)?.pop()
       if (nextId === undefined) {
         idsOnStack.delete(currentId)
-        stack.pop()
+        idStack.pop()
       } else if (idsOnStack.has(nextId)) {
-        const cycleIds = stack.slice(stack.indexOf(nextId)).filter(id => !id.endsWith('/'))
+        const cycleIds = idStack.slice(idStack.indexOf(nextId)).filter(id => !id.endsWith('/'))
         return cycleIds.map((id, index) =>
           conflict(
             id,
@@ -119,7 +119,7 @@ function findDependencyCycle(apps: readonly Member[]): readonly DefinitionConfli
         )
       } else {
         idsOnStack.add(nextId)
-        stack.push(nextId)
+        idStack.push(nextId)
       }
     }
   }

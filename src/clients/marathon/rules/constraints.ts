@@ -19,28 +19,28 @@ export const podConstraintsFieldShape = set(
 
 type Mistake = readonly [reason: string, advice: string, message?: string]
 
-function mistakeIn(field: string | undefined, operator: string, value: string | undefined): Mistake | undefined {
-  if (field === '') return ['illegal constraint specification', 'begin with an attribute, or "hostname"']
-  const isValueInteger = /^[+-]?\d+$/.test(value ?? '') && Math.abs(Number(value)) < 2 ** 31
-  const numberAdvice = ['for example "2"', `${operator} needs a number.`] as const
+function mistakeIn(attribute: string | undefined, operator: string, operand: string | undefined): Mistake | undefined {
+  if (attribute === '') return ['illegal constraint specification', 'begin with an attribute, or "hostname"']
+  const isValueInteger = /^[+-]?\d+$/.test(operand ?? '') && Math.abs(Number(operand)) < 2 ** 31
+  const numberSuggestionAndMessage = ['for example "2"', `${operator} needs a number.`] as const
   const pattern = ['for example "rack-[1-3]"', `${operator} needs a regular expression.`] as const
   switch (operator) {
     case 'CLUSTER':
       return undefined
     case 'UNIQUE':
-      return value === undefined ? undefined : ['UNIQUE does not accept a value', 'remove the value']
+      return operand === undefined ? undefined : ['UNIQUE does not accept a value', 'remove the value']
     case 'GROUP_BY':
-      return value === undefined || isValueInteger
+      return operand === undefined || isValueInteger
         ? undefined
-        : ['GROUP BY must define an integer value or else no value at all', ...numberAdvice]
+        : ['GROUP BY must define an integer value or else no value at all', ...numberSuggestionAndMessage]
     case 'MAX_PER':
-      return isValueInteger ? undefined : ['MAX_PER requires an integer value', ...numberAdvice]
+      return isValueInteger ? undefined : ['MAX_PER requires an integer value', ...numberSuggestionAndMessage]
     case 'LIKE':
     case 'UNLIKE':
-      if (value === undefined) return ['LIKE and UNLIKE require a non-empty, regular expression value', ...pattern]
-      return isValidJavaRegex(value) ? undefined : ['is not a valid regular expression', ...pattern]
+      if (operand === undefined) return ['LIKE and UNLIKE require a non-empty, regular expression value', ...pattern]
+      return isValidJavaRegex(operand) ? undefined : ['is not a valid regular expression', ...pattern]
     case 'IS':
-      return /^[\w/.-]*$/.test(value ?? '') ? undefined : ['IS only supports Mesos text and float values', 'use LIKE']
+      return /^[\w/.-]*$/.test(operand ?? '') ? undefined : ['IS only supports Mesos text and float values', 'use LIKE']
     default:
       return [
         `operator must be one of the following ${operators.slice(0, -1).join(', ')} or IS`,
@@ -53,22 +53,22 @@ function mistakeIn(field: string | undefined, operator: string, value: string | 
 function refuse(
   draft: DefinitionUnderValidation,
   constraint: DefinitionValueWithPath,
-  [reason, suggestion, message]: Mistake,
-  reportedAt = constraint.path,
+  [marathonErrorText, suggestion, message]: Mistake,
+  reportedPath = constraint.path,
 ): void {
-  draft.refuse(constraint, reason, suggestion, { reportedAt, ...(message ? { message } : {}) })
+  draft.refuse(constraint, marathonErrorText, suggestion, { reportedAt: reportedPath, ...(message ? { message } : {}) })
 }
 
 export function validateAppConstraints(draft: DefinitionUnderValidation): void {
   const { items, path } = draft.at('constraints')
   for (const at of items) {
     const parts = at.items.map(({ text }) => text)
-    const [field, rawOperator = '', value] = parts
+    const [attributeName, rawOperator = '', operand] = parts
     const operator = rawOperator.toUpperCase()
-    const mistake: Mistake | undefined = [2, 3].includes(parts.length)
-      ? mistakeIn(field, operator, value)
+    const constraintError: Mistake | undefined = [2, 3].includes(parts.length)
+      ? mistakeIn(attributeName, operator, operand)
       : ['Each constraint must have either 2 or 3 fields', 'write [field, operator] or [field, operator, value]']
-    if (mistake) refuse(draft, at, mistake, path)
+    if (constraintError) refuse(draft, at, constraintError, path)
     else if (operator !== rawOperator && Array.isArray(at.value)) {
       // The operator is the only keyword that Marathon treats as case-sensitive. The constraint's meaning is still
       // clear, so correct it.
@@ -80,7 +80,7 @@ export function validateAppConstraints(draft: DefinitionUnderValidation): void {
 
 export function validatePodConstraints(draft: DefinitionUnderValidation): void {
   for (const item of draft.at('scheduling', 'placement', 'constraints').items) {
-    const mistake = mistakeIn(item.at('fieldName').text, item.at('operator').text ?? '', item.at('value').text)
-    if (mistake) refuse(draft, item, mistake)
+    const constraintError = mistakeIn(item.at('fieldName').text, item.at('operator').text ?? '', item.at('value').text)
+    if (constraintError) refuse(draft, item, constraintError)
   }
 }

@@ -31,7 +31,7 @@ const executorResourceFields = {
   mem: amount({ min: 32, default: 32 }),
   disk: amount({ min: 10, default: 10 }),
 }
-const limit = either(value => (value.text === undefined ? amount() : text()))
+const limit = either(limitField => (limitField.text === undefined ? amount() : text()))
 const resourceLimits = object({ cpus: limit, mem: limit }, { sinceMinor: 10 })
 const artifacts = list(
   object({ uri: path(required), extract: flag({ default: true }), executable: off, cache: off, destPath: path() }),
@@ -115,37 +115,37 @@ const unknownSecret = 'pullConfig.secret must refer to an existing secret'
 export function validateAppContainer(draft: DefinitionUnderValidation): void {
   const cmd = draft.at('cmd')
   const argsField = draft.at('args')
-  const container = draft.at('container')
-  const docker = container.at('docker')
-  if (cmd.isThere ? argsField.isThere : !argsField.isThere && !docker.isThere)
+  const containerField = draft.at('container')
+  const dockerField = containerField.at('docker')
+  if (cmd.isSet ? argsField.isSet : !argsField.isSet && !dockerField.isSet)
     draft.refuse(
-      cmd.isThere ? argsField : draft.at(),
+      cmd.isSet ? argsField : draft.at(),
       "AppDefinition must either contain one of 'cmd' or 'args', and/or a 'container'.",
-      cmd.isThere ? 'keep one of them' : 'add one of them',
+      cmd.isSet ? 'keep one of them' : 'add one of them',
       {
         ...issueReportedAtDefinitionRoot,
-        message: cmd.isThere
+        message: cmd.isSet
           ? 'Marathon refuses cmd and args together.'
           : 'There is nothing to run: no cmd, no args and no container with an image.',
       },
     )
   if (cmd.text?.length === 1)
     draft.refuse(cmd, 'must not be an empty string', 'write at least two characters', issueReportedAtDefinitionRoot)
-  if (docker.at('credential').isThere)
-    draft.refuse(docker.at('credential'), 'must be empty', 'use "pullConfig" with a secret')
-  if (container.at('type').text === 'DOCKER') dockerEngine(draft, container)
-  else mesosEngine(draft, container)
+  if (dockerField.at('credential').isSet)
+    draft.refuse(dockerField.at('credential'), 'must be empty', 'use "pullConfig" with a secret')
+  if (containerField.at('type').text === 'DOCKER') dockerEngine(draft, containerField)
+  else mesosEngine(draft, containerField)
   if (draft.at('gpus').number) draft.needFeature(draft.at('gpus'), 'gpu_resources')
   checkLimits(draft, draft.at('resourceLimits'), draft.at())
   downloads(draft)
 }
 
 function dockerEngine(draft: DefinitionUnderValidation, container: DefinitionValueWithPath): void {
-  const docker = container.at('docker')
+  const dockerField = container.at('docker')
   const suggestion = 'write "type": "MESOS" in the container'
-  if (!docker.isThere) draft.refuse(docker, 'not defined', `add "docker": {"image": …}, or ${suggestion}`)
-  if (docker.at('pullConfig').isThere)
-    draft.refuse(docker.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', suggestion)
+  if (!dockerField.isSet) draft.refuse(dockerField, 'not defined', `add "docker": {"image": …}, or ${suggestion}`)
+  if (dockerField.at('pullConfig').isSet)
+    draft.refuse(dockerField.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', suggestion)
   if (draft.at('gpus').number)
     draft.refuse(
       draft.at('gpus'),
@@ -160,33 +160,33 @@ function mesosEngine(draft: DefinitionUnderValidation, container: DefinitionValu
   const docker = container.at('docker')
   const suggestion = 'remove it, or write "type": "DOCKER" in the container'
   for (const networkField of [docker.at('network'), docker.at('portMappings')])
-    if (networkField.isThere) draft.refuse(networkField, 'must be empty', 'use "networks" and "container.portMappings"')
+    if (networkField.isSet) draft.refuse(networkField, 'must be empty', 'use "networks" and "container.portMappings"')
   if (!isNullOrEmpty(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', suggestion)
   validateSecretReference(draft, docker.at('pullConfig'), unknownSecret)
   checkLinuxInfo(draft, container.at('linuxInfo'))
   draft.ignore(docker.at('privileged'), 'in a MESOS container', suggestion, false)
 }
 
-function checkLinuxInfo(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
-  const seccomp = info.at('seccomp')
-  const ipcInfo = info.at('ipcInfo')
-  const hasSeccompProfile = seccomp.at('profileName').isThere
+function checkLinuxInfo(draft: DefinitionUnderValidation, linuxInfoField: DefinitionValueWithPath): void {
+  const seccomp = linuxInfoField.at('seccomp')
+  const ipcInfo = linuxInfoField.at('ipcInfo')
+  const hasSeccompProfile = seccomp.at('profileName').isSet
   if (seccomp.at('unconfined').value === hasSeccompProfile)
     draft.refuse(
       seccomp,
       `Seccomp unconfined ${hasSeccompProfile ? 'can NOT be true when Profile is' : 'must be true when Profile is NOT'} defined`,
       'write either "profileName" or "unconfined": true',
     )
-  if (ipcInfo.at('mode').text === 'SHARE_PARENT' && ipcInfo.at('shmSize').isThere)
+  if (ipcInfo.at('mode').text === 'SHARE_PARENT' && ipcInfo.at('shmSize').isSet)
     draft.refuse(ipcInfo, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
 }
 
 function checkLimits(
   draft: DefinitionUnderValidation,
-  limits: DefinitionValueWithPath,
+  limitsField: DefinitionValueWithPath,
   requestedResources: DefinitionValueWithPath,
 ): void {
-  for (const [resourceName, at] of limits.fields) {
+  for (const [resourceName, at] of limitsField.fields) {
     const requestedAmount = requestedResources.at(resourceName).number ?? 0
     const suggestion = `write "unlimited", or ${requestedAmount} or more`
     if (at.text !== undefined && at.text !== 'unlimited')
@@ -211,15 +211,15 @@ export const invalidUriReason = 'URI has invalid syntax.'
 function downloads(draft: DefinitionUnderValidation): void {
   const uris = draft.at('uris')
   const fetchField = draft.at('fetch')
-  for (const uri of [...uris.items, ...pluckFieldFromEachItem(fetchField.items, 'uri')])
-    if (!isValidJavaUri(uri.text ?? ''))
+  for (const uriField of [...uris.items, ...pluckFieldFromEachItem(fetchField.items, 'uri')])
+    if (!isValidJavaUri(uriField.text ?? ''))
       draft.refuse(
-        uri,
+        uriField,
         invalidUriReason,
         'write a URL or a path, and escape special characters, such as %20 for a space',
       )
-  if (!uris.isThere) return
-  if (fetchField.isThere) draft.refuse(uris, 'may not be set in conjunction with fetch', 'move them into "fetch"')
+  if (!uris.isSet) return
+  if (fetchField.isSet) draft.refuse(uris, 'may not be set in conjunction with fetch', 'move them into "fetch"')
   draft.fill(
     fetchField,
     uris.items.map(({ text = '' }) => ({ extract: true, executable: false, cache: false, ...uriToFetchEntry(text) })),
@@ -232,12 +232,12 @@ export function validatePodContainers(draft: DefinitionUnderValidation): void {
   const seccomp = draft.at('linuxInfo', 'seccomp')
   draft.refuseRepeated(pluckFieldFromEachItem(containers, 'name'), 'container names must be unique', path)
   if (draft.at('user').text === '') draft.refuse(draft.at('user'), 'must not be empty', 'remove it')
-  if (seccomp.isThere)
+  if (seccomp.isSet)
     draft.refuse(seccomp, 'Seccomp configuration on executor level is not supported', 'move it into the containers')
   else checkLinuxInfo(draft, draft.at('linuxInfo'))
   for (const container of containers) {
     const limits = container.at('resourceLimits')
-    if (limits.isThere && draft.at('legacySharedCgroups').value === true)
+    if (limits.isSet && draft.at('legacySharedCgroups').value === true)
       draft.refuse(limits, 'resourceLimits cannot be defined if legacySharedCgroups is enabled', 'remove one of them')
     checkLimits(draft, limits, container.at('resources'))
     checkLinuxInfo(draft, container.at('linuxInfo'))

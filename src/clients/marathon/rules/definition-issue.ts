@@ -17,7 +17,7 @@ export interface DefinitionIssue {
   /** The path that Marathon's response names, if it differs from the field to correct. */
   readonly reportedAt?: DefinitionValueWithPath['path']
   /** The cluster setting on which this issue depends. */
-  readonly dependsOn?: string
+  readonly setting?: string
   /** The first minor version of Marathon with this issue. Older versions accept the value. */
   readonly since?: number
   /** The expected type, if the value has the wrong one. */
@@ -29,7 +29,7 @@ export interface DefinitionIssue {
 export const isRejectedByMarathon = ({ kind }: DefinitionIssue): boolean => kind !== 'unknown' && kind !== 'changed'
 
 /** Formats the end of a path, such as `mem` or `ports[0]`. */
-export function formatFieldName(path: DefinitionIssue['path']): string {
-  const lastKey = path.at(-1) ?? 'The definition'
-  return typeof lastKey === 'number' ? `${formatFieldName(path.slice(0, -1))}[${lastKey}]` : lastKey
+export function formatFieldName(fieldPath: DefinitionIssue['path']): string {
+  const lastKey = fieldPath.at(-1) ?? 'The definition'
+  return typeof lastKey === 'number' ? `${formatFieldName(fieldPath.slice(0, -1))}[${lastKey}]` : lastKey
 }

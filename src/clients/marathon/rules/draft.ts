@@ -14,31 +14,31 @@ export const issueCausesHttp500 = { kind: 'fails' } as const
 export interface DefinitionValidationContext {
   readonly settings: MarathonSettings
   /** The id of the group in whose body the definition appears. */
-  readonly group?: string | undefined
+  readonly groupId?: string | undefined
   /** The definition that Marathon currently has under the same id. */
   readonly before?: unknown
 }
 
 export class DefinitionUnderValidation {
-  readonly fields: Record<string, Json>
-  readonly objections: DefinitionIssue[]
+  readonly normalizedFields: Record<string, Json>
+  readonly issues: DefinitionIssue[]
   readonly original: DefinitionValueWithPath
   readonly before: DefinitionValueWithPath
   readonly settings: MarathonSettings
   readonly group: string | undefined
 
-  constructor(shapes: FieldShapes, rawDefinition: unknown, { settings, group, before }: DefinitionValidationContext) {
+  constructor(shapes: FieldShapes, rawDefinition: unknown, { settings, groupId, before }: DefinitionValidationContext) {
     const fieldReader = new DefinitionFieldReader(settings.minor)
     this.original = new DefinitionValueWithPath(rawDefinition)
-    this.fields = fieldReader.readFields(shapes, this.original)
-    this.objections = fieldReader.objections
+    this.normalizedFields = fieldReader.readFields(shapes, this.original)
+    this.issues = fieldReader.objections
     this.before = new DefinitionValueWithPath(before)
     this.settings = settings
-    this.group = group
+    this.group = groupId
   }
 
   at(...pathKeys: DefinitionValueWithPath['path']): DefinitionValueWithPath {
-    return new DefinitionValueWithPath(this.fields).at(...pathKeys)
+    return new DefinitionValueWithPath(this.normalizedFields).at(...pathKeys)
   }
 
   /** Sets a field. Passing undefined removes it. */
@@ -50,37 +50,37 @@ export class DefinitionUnderValidation {
   }
 
   fill(field: DefinitionValueWithPath, defaultValue: unknown): void {
-    if (!field.isThere) this.set(field, defaultValue)
+    if (!field.isSet) this.set(field, defaultValue)
   }
 
   /** Replaces a field that Marathon ignores with `replacement`, and warns if a different value was written. */
-  ignore(field: DefinitionValueWithPath, contextText: string, suggestion = 'remove it', replacement?: Json): void {
+  ignore(field: DefinitionValueWithPath, ignoredWhereText: string, suggestion = 'remove it', replacement?: Json): void {
     const { value } = this.original.at(...field.path)
     if (!isNullOrEmpty(value) && value !== (replacement ?? false))
-      this.warn(field, `Marathon ignores ${formatFieldName(field.path)} ${contextText}.`, suggestion)
+      this.warn(field, `Marathon ignores ${formatFieldName(field.path)} ${ignoredWhereText}.`, suggestion)
     this.set(field, replacement)
   }
 
-  warn({ path }: DefinitionValueWithPath, message: string, advice: string): void {
-    this.objections.push({ kind: 'changed', path, message, advice })
+  warn({ path }: DefinitionValueWithPath, message: string, suggestion: string): void {
+    this.issues.push({ kind: 'changed', path, message, advice: suggestion })
   }
 
   /** Records a rejection. `reason` uses Marathon's exact wording, so that a web search finds it. */
   refuse({ path }: DefinitionValueWithPath, reason: string, advice: string, more: Partial<DefinitionIssue> = {}): void {
     const message = `Marathon refuses ${path.length === 0 ? 'it' : formatFieldName(path)}: ${reason.replace(/\.$/, '')}.`
-    this.objections.push({ kind: 'invalid', path, reason, message, advice, ...more })
+    this.issues.push({ kind: 'invalid', path, reason, message, advice, ...more })
   }
 
   /** Rejects duplicate values. 0 may be repeated, because it stands for any port. */
   refuseRepeated(
     uniqueFields: readonly DefinitionValueWithPath[],
-    reason: string,
+    marathonErrorText: string,
     reportedAt: DefinitionIssue['path'],
     suggestion = 'change one of them',
   ): void {
     const seenValues = new Set<unknown>()
     for (const field of uniqueFields) {
-      if (field.value && seenValues.has(field.value)) this.refuse(field, reason, suggestion, { reportedAt })
+      if (field.value && seenValues.has(field.value)) this.refuse(field, marathonErrorText, suggestion, { reportedAt })
       seenValues.add(field.value)
     }
   }
@@ -93,7 +93,7 @@ export class DefinitionUnderValidation {
       `use a Marathon with --enable_features ${feature}, or remove it`,
       {
         message: `Marathon refuses ${formatFieldName(field.path)} without the feature ${feature}.`,
-        dependsOn: '--enable_features',
+        setting: '--enable_features',
       },
     )
   }
@@ -102,7 +102,7 @@ export class DefinitionUnderValidation {
 export const pluckFieldFromEachItem = (
   items: readonly DefinitionValueWithPath[],
   ...pathKeys: readonly string[]
-): readonly DefinitionValueWithPath[] => items.map(item => item.at(...pathKeys)).filter(({ isThere }) => isThere)
+): readonly DefinitionValueWithPath[] => items.map(item => item.at(...pathKeys)).filter(({ isSet }) => isSet)
 
 /** Serializes a value with sorted keys, so that equal values give the same text. */
 export const toCanonicalJson = (value: Json | undefined): string => JSON.stringify(sortJsonKeys(value ?? null))

@@ -24,14 +24,14 @@ const fields = {
 }
 
 export function validateGroupDefinition(
-  body: unknown,
+  groupBody: unknown,
   context: DefinitionValidationContext,
 ): readonly DefinitionIssue[] {
-  const draft = new DefinitionUnderValidation(fields, body, context)
+  const draft = new DefinitionUnderValidation(fields, groupBody, context)
   const { original, group } = draft
   const name = original.at('id')
   const id = toAbsoluteAppId(name.text ?? '', group)
-  if (!name.isThere && group !== undefined)
+  if (!name.isSet && group !== undefined)
     draft.refuse(name, 'None.get', 'add "id"', { ...issueCausesHttp500, message: 'The group has no id.' })
   rejectReservedIdSuffix(draft, name, issueReportedAtDefinitionRoot)
   if (name.text && group !== undefined && getParentGroupId(id) !== group)
@@ -43,7 +43,7 @@ export function validateGroupDefinition(
       'remove it',
     )
   for (const exclusiveField of [original.at('version'), original.at('scaleBy')])
-    if (exclusiveField.isThere && original.fields.length > 1)
+    if (exclusiveField.isSet && original.fields.length > 1)
       draft.refuse(exclusiveField, 'not allowed in conjunction with other properties.', 'remove it')
   for (const dependency of original.at('dependencies').items)
     if (dependency.text && !/^(\/|\.\.)/.test(dependency.text))
@@ -54,7 +54,7 @@ export function validateGroupDefinition(
       )
   draft.ignore(original.at('pods'), 'in a group', 'give each pod a file of its own, or deploy with dcosctl')
   checkApps(draft, id)
-  return draft.objections
+  return draft.issues
 }
 
 function checkApps(draft: DefinitionUnderValidation, group: string): void {

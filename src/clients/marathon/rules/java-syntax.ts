@@ -38,8 +38,8 @@ const bracketedHost = /^(?:[^@[\]]*@)?\[([\da-f:.]+)(?:%[\w.]+)?\](?::(\d*))?$/i
 
 /** Unlike Node, Java allows leading zeros in an IPv4 address at the end. */
 function isIpv6Authority(authority: string): boolean {
-  const [, address = '', port = ''] = bracketedHost.exec(authority) ?? []
-  return isIPv6(address.replaceAll(/(?<=\.)0+(?=\d)|(?<=:)0+(?=\d+\.)/g, '')) && Number(port) < 2 ** 31
+  const [, ipv6Address = '', port = ''] = bracketedHost.exec(authority) ?? []
+  return isIPv6(ipv6Address.replaceAll(/(?<=\.)0+(?=\d)|(?<=:)0+(?=\d+\.)/g, '')) && Number(port) < 2 ** 31
 }
 
 /** True if java.net.URI accepts the text. */

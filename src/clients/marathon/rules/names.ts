@@ -6,8 +6,8 @@ import type { DefinitionIssue } from './definition-issue.ts'
 import type { DefinitionUnderValidation } from './draft.ts'
 import { fieldShapeBuilders, type TextValidatorWithAdvice } from './shape.ts'
 
-const isPart = (part: string): boolean =>
-  part === '' || part === '..' || part.split('.').every(word => /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/.test(word))
+const isPart = (segment: string): boolean =>
+  segment === '' || segment === '..' || segment.split('.').every(label => /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/.test(label))
 
 export const appIdPattern: TextValidatorWithAdvice = {
   test: id => id.split('/').every(isPart),

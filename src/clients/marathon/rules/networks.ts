@@ -17,7 +17,7 @@ export const networksFieldShape = list(
     mode: word(['container', 'container/bridge', 'host'], { default: 'container' }),
     name: name({
       pattern: {
-        test: name => /^[a-z0-9]([-a-z0-9_]*[a-z0-9])?$/.test(name),
+        test: networkName => /^[a-z0-9]([-a-z0-9_]*[a-z0-9])?$/.test(networkName),
         advice: 'use lower-case letters, digits, hyphens and underscores',
       },
     }),
@@ -71,8 +71,8 @@ export const podEndpointsFieldShape = list(
   }),
 )
 
-const networksOf = (draft: DefinitionUnderValidation, mode: string): readonly DefinitionValueWithPath[] =>
-  draft.at('networks').items.filter(network => network.at('mode').text === mode)
+const networksOf = (draft: DefinitionUnderValidation, networkMode: string): readonly DefinitionValueWithPath[] =>
+  draft.at('networks').items.filter(network => network.at('mode').text === networkMode)
 
 /** Returns the port mappings or port definitions of a normalized app. */
 export const getAppPorts = (app: Pick<DefinitionValueWithPath, 'at'>): readonly DefinitionValueWithPath[] => [
@@ -100,19 +100,19 @@ export function validateAppNetworks(draft: DefinitionUnderValidation): void {
     )
   const portMappings = draft.at('container', 'portMappings')
   const legacyMappings = draft.at('container', 'docker', 'portMappings')
-  if (portMappings.isThere && legacyMappings.items.length > 0)
+  if (portMappings.isSet && legacyMappings.items.length > 0)
     draft.refuse(
       legacyMappings,
       'cannot specify both portMappings and docker.portMappings',
       'remove those in "docker"',
       issueCausesHttp500,
     )
-  const given = portMappings.isThere ? portMappings : legacyMappings
+  const mappings = portMappings.isSet ? portMappings : legacyMappings
   const isHostNetwork = networksOf(draft, 'host').length > 0
-  if (!isHostNetwork || given === legacyMappings)
-    draft.refuseRepeated(pluckFieldFromEachItem(given.items, 'name'), 'Port names must be unique.', given.path)
-  if (isHostNetwork) hostPorts(draft, given)
-  else mappedPorts(draft, given)
+  if (!isHostNetwork || mappings === legacyMappings)
+    draft.refuseRepeated(pluckFieldFromEachItem(mappings.items, 'name'), 'Port names must be unique.', mappings.path)
+  if (isHostNetwork) hostPorts(draft, mappings)
+  else mappedPorts(draft, mappings)
   draft.set(legacyMappings, undefined)
   nameNetworks(draft)
 }
@@ -121,7 +121,7 @@ export function validateAppNetworks(draft: DefinitionUnderValidation): void {
 function translatePorts(draft: DefinitionUnderValidation): void {
   const legacyPorts = draft.at('ports')
   const portDefinitions = draft.at('portDefinitions')
-  if (!legacyPorts.isThere) return
+  if (!legacyPorts.isSet) return
   const portNumbers = legacyPorts.items.map(({ value }) => value)
   draft.refuseRepeated(legacyPorts.items, 'ports must be unique', [])
   for (const [index, portField] of legacyPorts.items.entries()) {
@@ -134,7 +134,7 @@ function translatePorts(draft: DefinitionUnderValidation): void {
       draft.warn(portField, `Marathon stores port ${number}, but refuses it in a restore.`, 'write 65535 or less')
   }
   if (
-    portDefinitions.isThere &&
+    portDefinitions.isSet &&
     JSON.stringify(portNumbers) !== JSON.stringify(portDefinitions.items.map(item => item.at('port').value))
   )
     draft.refuse(
@@ -161,15 +161,15 @@ function translateNetwork(draft: DefinitionUnderValidation): void {
   const networksField = draft.at('networks')
   const docker = draft.at('container', 'docker', 'network')
   const ipAddressField = draft.at('ipAddress')
-  if (!docker.isThere && !ipAddressField.isThere) return
-  if (networksField.isThere && docker.isThere)
+  if (!docker.isSet && !ipAddressField.isSet) return
+  if (networksField.isSet && docker.isSet)
     draft.refuse(
       docker,
       'must not specify both container.docker.network and networks',
       'keep only "networks"',
       issueReportedAtDefinitionRoot,
     )
-  if (networksField.isThere && ipAddressField.isThere)
+  if (networksField.isSet && ipAddressField.isSet)
     draft.refuse(
       ipAddressField,
       'must not specify both networks and ipAddress',
@@ -184,7 +184,7 @@ function translateNetwork(draft: DefinitionUnderValidation): void {
   draft.fill(networksField, [
     { mode, ...(mode === 'container' && name ? { name } : {}), ...(mode !== 'host' && labels ? { labels } : {}) },
   ])
-  if (ipAddressField.isThere) translateAddress(draft, ipAddressField)
+  if (ipAddressField.isSet) translateAddress(draft, ipAddressField)
   draft.set(docker, undefined)
 }
 
@@ -199,18 +199,18 @@ function translateAddress(draft: DefinitionUnderValidation, ipAddressField: Defi
       issueReportedAtDefinitionRoot,
     )
   draft.fill(draft.at('container'), { type: 'MESOS', volumes: [] })
-  const discovery = ipAddressField.at('discovery')
+  const discoveryField = ipAddressField.at('discovery')
   const portMappings = draft.at('container', 'portMappings')
-  const discoveryMappings = discovery.at('ports').items.map(item => ({
+  const discoveryMappings = discoveryField.at('ports').items.map(item => ({
     ...anyMapping(),
     ...Object.fromEntries(item.fields.map(([name, { value }]) => [name === 'number' ? 'containerPort' : name, value])),
   }))
   const suggestion = 'remove "discovery", and use "container.portMappings"'
-  if (discovery.isThere && draft.at('container', 'type').text === 'DOCKER')
+  if (discoveryField.isSet && draft.at('container', 'type').text === 'DOCKER')
     draft.refuse(ipAddressField, 'ipAddress/discovery is not allowed for Docker containers', suggestion)
-  if (discoveryMappings.length > 0 && portMappings.isThere)
+  if (discoveryMappings.length > 0 && portMappings.isSet)
     draft.refuse(
-      discovery,
+      discoveryField,
       'container.portMappings and ipAddress.discovery.ports must not both be set',
       suggestion,
       issueCausesHttp500,
@@ -220,8 +220,8 @@ function translateAddress(draft: DefinitionUnderValidation, ipAddressField: Defi
   draft.set(ipAddressField, undefined)
 }
 
-function hostPorts(draft: DefinitionUnderValidation, mappings: DefinitionValueWithPath): void {
-  draft.ignore(mappings, "in the host's network", 'use a bridge or a container network, or write "portDefinitions"')
+function hostPorts(draft: DefinitionUnderValidation, portMappings: DefinitionValueWithPath): void {
+  draft.ignore(portMappings, "in the host's network", 'use a bridge or a container network, or write "portDefinitions"')
   const { items, path } = draft.original.at('portDefinitions')
   draft.refuseRepeated(pluckFieldFromEachItem(items, 'name'), 'Port names must be unique.', path)
   draft.refuseRepeated(
@@ -233,20 +233,20 @@ function hostPorts(draft: DefinitionUnderValidation, mappings: DefinitionValueWi
   draft.fill(draft.at('portDefinitions'), [{ port: 0, name: 'default', protocol: 'tcp' }])
 }
 
-function mappedPorts(draft: DefinitionUnderValidation, given: DefinitionValueWithPath): void {
-  for (const mapping of given.items) checkNetworkNames(draft, mapping)
-  const container = draft.at('container')
+function mappedPorts(draft: DefinitionUnderValidation, mappings: DefinitionValueWithPath): void {
+  for (const mapping of mappings.items) checkNetworkNames(draft, mapping)
+  const containerField = draft.at('container')
   const portDefinitions = draft.at('portDefinitions')
-  const newMappings = given.isThere ? given.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
-  while (container.isThere && newMappings.length < portDefinitions.items.length) newMappings.push(anyMapping())
-  draft.fill(container, { type: 'MESOS', volumes: [] })
-  draft.set(container.at('portMappings'), newMappings)
+  const newMappings = mappings.isSet ? mappings.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
+  while (containerField.isSet && newMappings.length < portDefinitions.items.length) newMappings.push(anyMapping())
+  draft.fill(containerField, { type: 'MESOS', volumes: [] })
+  draft.set(containerField.at('portMappings'), newMappings)
   if (networksOf(draft, 'container/bridge').length > 0)
     for (const mapping of draft.at('container', 'portMappings').items) draft.fill(mapping.at('hostPort'), 0)
   // Marathon 1.4 repeated the mappings' service ports in `portDefinitions`. Dropping such a copy loses nothing, so it
   // needs no warning.
   const repeatsServicePorts = portDefinitions.items.every(
-    (portDefinition, index) => portDefinition.at('port').value === given.at(index, 'servicePort').value,
+    (portDefinition, index) => portDefinition.at('port').value === mappings.at(index, 'servicePort').value,
   )
   const contextText = "outside the host's network"
   if (!repeatsServicePorts)
@@ -256,17 +256,17 @@ function mappedPorts(draft: DefinitionUnderValidation, given: DefinitionValueWit
 }
 
 function checkNetworks(draft: DefinitionUnderValidation): void {
-  const networks = draft.at('networks')
+  const networksField = draft.at('networks')
   const containers = networksOf(draft, 'container')
   if (networksOf(draft, 'host').some(hostNetwork => hostNetwork.fields.length > 1))
-    draft.refuse(networks, 'Host networks may not have names or labels', 'write only {"mode": "host"}')
+    draft.refuse(networksField, 'Host networks may not have names or labels', 'write only {"mode": "host"}')
   if (pluckFieldFromEachItem(networksOf(draft, 'container/bridge'), 'name').length > 0)
-    draft.refuse(networks, 'Bridge networks may not have names', 'remove "name"')
+    draft.refuse(networksField, 'Bridge networks may not have names', 'remove "name"')
   if (new Set(containers.map(item => item.at('name').text ?? draft.settings.defaultNetwork)).size < containers.length)
-    draft.refuse(networks, 'Duplicate networks are not allowed', 'name each network once')
-  if (networks.items.length > Math.max(1, containers.length))
+    draft.refuse(networksField, 'Duplicate networks are not allowed', 'name each network once')
+  if (networksField.items.length > Math.max(1, containers.length))
     draft.refuse(
-      networks,
+      networksField,
       'May specify a single host network, single bridge network, or else 1-to-n container networks',
       'keep one of them',
     )
@@ -275,7 +275,7 @@ function checkNetworks(draft: DefinitionUnderValidation): void {
 function nameNetworks(draft: DefinitionUnderValidation): void {
   const { defaultNetwork } = draft.settings
   for (const network of networksOf(draft, 'container')) {
-    if (!network.at('name').isThere && defaultNetwork === undefined)
+    if (!network.at('name').isSet && defaultNetwork === undefined)
       draft.refuse(
         draft.at('networks'),
         'Network name must be specified when container network is selected.',
@@ -290,7 +290,7 @@ function checkNetworkNames(draft: DefinitionUnderValidation, portEntry: Definiti
   const referencedNames = portEntry.at('networkNames').items
   for (const at of referencedNames)
     if (!known.includes(at.text)) draft.refuse(at, `is not one of (${known.join(',')})`, 'use a name from "networks"')
-  if (networksOf(draft, 'container').length > 1 && portEntry.at('hostPort').isThere && referencedNames.length !== 1)
+  if (networksOf(draft, 'container').length > 1 && portEntry.at('hostPort').isSet && referencedNames.length !== 1)
     draft.refuse(
       portEntry,
       'networkNames must be a single item list when hostPort is specified and more than 1 container network is defined',
@@ -306,17 +306,17 @@ export function validatePodNetworks(draft: DefinitionUnderValidation): void {
   const endpoints = getPodEndpoints(draft)
   const hasContainerNetwork = networksOf(draft, 'container').length > 0
   for (const endpoint of endpoints) {
-    const containerPort = endpoint.at('containerPort')
-    const protocols = endpoint.at('protocol')
+    const containerPortField = endpoint.at('containerPort')
+    const protocolsField = endpoint.at('protocol')
     checkNetworkNames(draft, endpoint)
-    if (containerPort.isThere && networksOf(draft, 'host').length > 0)
-      draft.refuse(containerPort, 'is not allowed when using host-mode networking', 'write "hostPort"')
-    if (!containerPort.isThere && hasContainerNetwork)
-      draft.refuse(containerPort, 'is required when using container-mode networking', 'add "containerPort"')
+    if (containerPortField.isSet && networksOf(draft, 'host').length > 0)
+      draft.refuse(containerPortField, 'is not allowed when using host-mode networking', 'write "hostPort"')
+    if (!containerPortField.isSet && hasContainerNetwork)
+      draft.refuse(containerPortField, 'is required when using container-mode networking', 'add "containerPort"')
     draft.refuseRepeated(
-      protocols.items,
+      protocolsField.items,
       'Duplicate protocols within the same endpoint are not allowed',
-      protocols.path,
+      protocolsField.path,
     )
     if (!hasContainerNetwork) draft.fill(endpoint.at('hostPort'), 0)
   }

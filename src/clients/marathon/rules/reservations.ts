@@ -11,10 +11,10 @@ const suggestion = 'keep it as it runs, or deploy it under a new id'
 
 export function validateReservationsUnchanged(draft: DefinitionUnderValidation): void {
   const { before } = draft
-  if (!before.isThere || (!hasPersistentVolumes(before) && !hasPersistentVolumes(draft))) return
-  const isPod = draft.at('containers').isThere
-  const refuse = (node: DefinitionValueWithPath, appReason: string, ofPod: string, ...field: readonly string[]) =>
-    draft.refuse(node, isPod ? ofPod : appReason, suggestion, { reportedAt: isPod ? ['pod', 0] : ['app', 0, ...field] })
+  if (!before.isSet || (!hasPersistentVolumes(before) && !hasPersistentVolumes(draft))) return
+  const isPod = draft.at('containers').isSet
+  const refuse = (node: DefinitionValueWithPath, appReason: string, ofPod: string, ...keys: readonly string[]) =>
+    draft.refuse(node, isPod ? ofPod : appReason, suggestion, { reportedAt: isPod ? ['pod', 0] : ['app', 0, ...keys] })
   const hasChanged = (getValue: (root: Definition) => unknown) => !isDeepStrictEqual(getValue(before), getValue(draft))
   const podReasonSuffix = 'cannot be updated if a pod has persistent volumes'
   const appReasonPrefix = 'Services with persistent volumes configured may not change'
@@ -36,8 +36,8 @@ export function validateReservationsUnchanged(draft: DefinitionUnderValidation):
 /** A pod reserves for its executor too. Marathon adds decimals exactly, so 0.1 + 0.2 equals 0.3. */
 function sumResource(definition: Definition, resourceName: string): string {
   const containers = pluckFieldFromEachItem(definition.at('containers').items, 'resources')
-  const parts = definition.at('containers').isThere ? [definition.at('executorResources'), ...containers] : [definition]
-  return parts.reduce((total, resourceBlock) => total + (resourceBlock.at(resourceName).number ?? 0), 0).toFixed(9)
+  const blocks = definition.at('containers').isSet ? [definition.at('executorResources'), ...containers] : [definition]
+  return blocks.reduce((total, resourceBlock) => total + (resourceBlock.at(resourceName).number ?? 0), 0).toFixed(9)
 }
 
 const getHostPorts = (root: Definition): readonly DefinitionValueWithPath[] => [
@@ -50,9 +50,9 @@ function changesHostPorts(draft: DefinitionUnderValidation): boolean {
   const oldPorts = getPortNumbers(draft.before)
   const newPorts = getPortNumbers(draft)
   // In `portDefinitions`, Marathon first replaces each 0 with a port that the app had from its range.
-  const [rangeStart, rangeEnd] = draft.settings.servicePorts
-  const spare = oldPorts.filter(port => port >= rangeStart && port < rangeEnd && !newPorts.includes(port))
-  const assigned = draft.at('portDefinitions').isThere ? newPorts.map(port => port || (spare.shift() ?? 0)) : newPorts
+  const [rangeStart, rangeEnd] = draft.settings.servicePortRange
+  const freePorts = oldPorts.filter(port => port >= rangeStart && port < rangeEnd && !newPorts.includes(port))
+  const assigned = draft.at('portDefinitions').isSet ? newPorts.map(port => port || (freePorts.shift() ?? 0)) : newPorts
   return !isDeepStrictEqual(new Set(oldPorts), new Set(assigned))
 }
 
@@ -60,6 +60,6 @@ function changesHostPorts(draft: DefinitionUnderValidation): boolean {
 function validateRoleUnchanged(draft: DefinitionUnderValidation): void {
   const role = draft.at('role')
   const oldRole = draft.before.at('role').text
-  if (oldRole === undefined || !role.isThere || role.text === oldRole || draft.group !== undefined) return
+  if (oldRole === undefined || !role.isSet || role.text === oldRole || draft.group !== undefined) return
   draft.refuse(role, 'It is not possible to change the role for existing reservations.', `write "role": "${oldRole}"`)
 }

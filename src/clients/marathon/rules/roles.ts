@@ -24,16 +24,16 @@ export function validateRoles(draft: DefinitionUnderValidation): void {
   // An app in the body of a group must have the default role. An existing app may always keep its current role.
   const deployedRole = draft.before.at('role').text ?? defaultRole
   const validRoles = new Set([defaultRole, ...(draft.group === undefined ? otherRoles : []), deployedRole])
-  const setting = { dependsOn: top === undefined ? '--mesos_role' : `enforceRole of ${top}, and --mesos_role` }
+  const settingDependency = { setting: top === undefined ? '--mesos_role' : `enforceRole of ${top}, and --mesos_role` }
   if (roleField.text && !validRoles.has(roleField.text))
     draft.refuse(
       roleField,
       `got ${roleField.text}, expected one of: [${[...validRoles].join(', ')}]`,
       `write "${defaultRole}", or leave it out`,
-      setting,
+      settingDependency,
     )
   const effectiveRole = roleField.text ?? defaultRole
-  checkAccepted(draft, effectiveRole, roleField.isThere ? {} : setting)
+  checkAccepted(draft, effectiveRole, roleField.isSet ? {} : settingDependency)
   if (!supportsAppRoles(draft.settings)) return
   if (effectiveRole === '*' && hasPersistentVolumes(draft))
     draft.refuse(roleField, 'Resident apps cannot have the role *', 'use the role of a top-level group')
@@ -43,35 +43,35 @@ export function validateRoles(draft: DefinitionUnderValidation): void {
 function checkAccepted(
   draft: DefinitionUnderValidation,
   effectiveRole: string,
-  settingDependency: { readonly dependsOn?: string },
+  settingDependency: { readonly setting?: string },
 ): void {
-  const kind = draft.at('containers').isThere ? 'pod' : 'app'
-  const rolesField = draft.at(...(kind === 'pod' ? ['scheduling', 'placement'] : []), 'acceptedResourceRoles')
-  if (!rolesField.isThere) return
-  const reportedAt = ['acceptedResourceRoles']
+  const appOrPodKind = draft.at('containers').isSet ? 'pod' : 'app'
+  const rolesField = draft.at(...(appOrPodKind === 'pod' ? ['scheduling', 'placement'] : []), 'acceptedResourceRoles')
+  if (!rolesField.isSet) return
+  const reportedPath = ['acceptedResourceRoles']
   const acceptedRoles = rolesField.items
   if (acceptedRoles.length === 0) draft.refuse(rolesField, 'must not be empty', 'remove it, or accept "*"')
-  const isResident = hasPersistentVolumes(draft) || (kind === 'app' && draft.original.at('residency').isThere)
+  const isResident = hasPersistentVolumes(draft) || (appOrPodKind === 'app' && draft.original.at('residency').isSet)
   if (isResident && acceptedRoles.some(({ text }) => text !== '*'))
-    draft.refuse(rolesField, `A resident ${kind} must have \`acceptedResourceRoles = ["*"]\`.`, 'remove it', {
-      reportedAt,
+    draft.refuse(rolesField, `A resident ${appOrPodKind} must have \`acceptedResourceRoles = ["*"]\`.`, 'remove it', {
+      reportedAt: reportedPath,
     })
-  const foreignRoles = acceptedRoles.filter(({ text }) => text !== '*' && text !== effectiveRole)
-  for (const roleField of foreignRoles) {
+  const disallowedRoles = acceptedRoles.filter(({ text }) => text !== '*' && text !== effectiveRole)
+  for (const roleField of disallowedRoles) {
     const isValidRoleName = !/^(\.{0,2}$|-)|[\s/]/.test(roleField.text ?? '')
     draft.refuse(
       roleField,
       `acceptedResourceRoles can only contain ${effectiveRole === '*' ? '*' : `* and ${effectiveRole}`}`,
       `accept only "*"${effectiveRole === '*' ? '' : ` or "${effectiveRole}"`}`,
       {
-        message: `This ${kind} can't use resources of the role ${roleField.text}.`,
-        reportedAt,
+        message: `This ${appOrPodKind} can't use resources of the role ${roleField.text}.`,
+        reportedAt: reportedPath,
         ...(isValidRoleName ? { since: 10, ...settingDependency } : {}),
       },
     )
   }
-  if (draft.settings.minor !== 9 || foreignRoles.length === 0) return
+  if (draft.settings.minor !== 9 || disallowedRoles.length === 0) return
   // Marathon 1.9 silently removes the roles that later versions reject.
-  const keptRoles = acceptedRoles.filter(roleField => !foreignRoles.includes(roleField)).map(({ text }) => text)
-  draft.set(rolesField, keptRoles.length > 0 ? keptRoles : { app: ['*'], pod: undefined }[kind])
+  const keptRoles = acceptedRoles.filter(roleField => !disallowedRoles.includes(roleField)).map(({ text }) => text)
+  draft.set(rolesField, keptRoles.length > 0 ? keptRoles : { app: ['*'], pod: undefined }[appOrPodKind])
 }

@@ -9,8 +9,8 @@ const { amount, count, either, int, long, object, set, text, word } = fieldShape
 
 const killSelection = word(['YOUNGEST_FIRST', 'OLDEST_FIRST'], { default: 'YOUNGEST_FIRST' })
 const launchDelay = { default: 300, oldDefault: [8, 3600] } as const
-const unreachableStrategy = either(strategy =>
-  strategy.text === undefined
+const unreachableStrategy = either(strategyField =>
+  strategyField.text === undefined
     ? object({ inactiveAfterSeconds: long({ default: 0 }), expungeAfterSeconds: long({ default: 0 }) })
     : text(),
 )
@@ -70,7 +70,7 @@ const sharedVolumeSuggestion = "write 0: two instances can't share a volume"
 export function validateAppScheduling(draft: DefinitionUnderValidation): void {
   const external = getVolumesOfType(draft, 'external')
   // Marathon validates an app that has `residency` as resident, even though it drops that field afterwards.
-  const isResident = hasPersistentVolumes(draft) || draft.original.at('residency').isThere
+  const isResident = hasPersistentVolumes(draft) || draft.original.at('residency').isSet
   if (isResident || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
     needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), sharedVolumeSuggestion)
   draft.fill(draft.at('upgradeStrategy'), defaultUpgradeStrategy(hasPersistentVolumes(draft) || external.length > 0))
@@ -94,22 +94,22 @@ function checkLabels(draft: DefinitionUnderValidation): void {
         needZero(draft, capacityField, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
   }
   const migrationVersion = getLabel('DCOS_MIGRATION_API_VERSION')
-  const requiredLabels = ['DCOS_PACKAGE_FRAMEWORK_NAME', 'DCOS_MIGRATION_API_PATH']
-  if (migrationVersion.text && (migrationVersion.text !== 'v1' || requiredLabels.some(name => !getLabel(name).text)))
+  const requiredLabelKeys = ['DCOS_PACKAGE_FRAMEWORK_NAME', 'DCOS_MIGRATION_API_PATH']
+  if (migrationVersion.text && (migrationVersion.text !== 'v1' || requiredLabelKeys.some(name => !getLabel(name).text)))
     draft.refuse(
       migrationVersion,
-      `${requiredLabels.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
+      `${requiredLabelKeys.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
       'write "v1", and add both labels',
       issueReportedAtDefinitionRoot,
     )
 }
 
 export function validatePodScheduling(draft: DefinitionUnderValidation): void {
-  const scaling = draft.at('scaling')
+  const scalingField = draft.at('scaling')
   const upgradeStrategy = draft.at('scheduling', 'upgrade')
-  const instancesField = scaling.at('instances')
-  if (scaling.at('kind').text !== 'fixed')
-    draft.refuse(scaling, 'error.expected.jsstring', 'write "kind": "fixed"', {
+  const instancesField = scalingField.at('instances')
+  if (scalingField.at('kind').text !== 'fixed')
+    draft.refuse(scalingField, 'error.expected.jsstring', 'write "kind": "fixed"', {
       kind: 'malformed',
       message: 'scaling has no kind that Marathon knows.',
     })
@@ -132,19 +132,19 @@ function whenUnreachable(
   const inactiveAfterField = strategy.at('inactiveAfterSeconds')
   const expungeSeconds = strategy.at('expungeAfterSeconds').number ?? 0
   // A pod with a persistent volume needs the exact word.
-  const isMisspelled = residentKindText && draft.at('containers').isThere && strategy.text !== 'disabled'
-  if (strategy.text !== undefined && !isMisspelled) {
+  const lacksExactDisabled = residentKindText && draft.at('containers').isSet && strategy.text !== 'disabled'
+  if (strategy.text !== undefined && !lacksExactDisabled) {
     if (strategy.text.toLowerCase() !== 'disabled')
       draft.warn(strategy, 'Marathon reads any text here as "disabled".', 'write "disabled", or an object with times')
     draft.set(strategy, 'disabled')
-  } else if (strategy.isThere && residentKindText)
+  } else if (strategy.isSet && residentKindText)
     draft.refuse(
       strategy,
       `unreachableStrategy must be disabled for ${residentKindText}`,
       'write "disabled"',
       issueReportedAtDefinitionRoot,
     )
-  else if ((inactiveAfterField.number ?? 0) > expungeSeconds && !draft.at('containers').isThere)
+  else if ((inactiveAfterField.number ?? 0) > expungeSeconds && !draft.at('containers').isSet)
     draft.refuse(
       inactiveAfterField,
       `inactiveAfterSeconds (${inactiveAfterField.number}) must be less or equal to expungeAfterSeconds, which is ${expungeSeconds}`,

@@ -21,17 +21,17 @@ export const secretsFieldShape = map(object({ source: requiredText() }))
 export function validateSecretReference(
   draft: DefinitionUnderValidation,
   referringField: DefinitionValueWithPath,
-  reason: string,
+  marathonErrorText: string,
   reportedAt = referringField.path,
 ): void {
   const secretField = referringField.at('secret')
-  if (secretField.text !== undefined && !draft.at('secrets', secretField.text).isThere)
-    draft.refuse(secretField, reason, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
+  if (secretField.text !== undefined && !draft.at('secrets', secretField.text).isSet)
+    draft.refuse(secretField, marathonErrorText, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
 }
 
 export function validateEnvAndSecrets(draft: DefinitionUnderValidation): void {
   const secretsField = draft.at('secrets')
-  if (secretsField.isThere) draft.needFeature(secretsField, 'secrets')
+  if (secretsField.isSet) draft.needFeature(secretsField, 'secrets')
   const containerEnvs = draft.at('containers').items.map(container => container.at('environment'))
   for (const { fields, path } of [secretsField, draft.at('env'), draft.at('environment'), ...containerEnvs])
     for (const [index, [entryName, entryField]] of fields.entries()) {

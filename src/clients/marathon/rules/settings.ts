@@ -9,7 +9,7 @@ export interface MarathonSettings {
   readonly defaultNetwork: string | undefined
   readonly bridgeName: string
   /** The range from which Marathon assigns service ports. */
-  readonly servicePorts: readonly [from: number, below: number]
+  readonly servicePortRange: readonly [from: number, below: number]
   readonly newGroupsEnforceRole: boolean
   /** The `enforceRole` value of each existing top-level group, by id. */
   readonly enforceRole: ReadonlyMap<string, boolean>
@@ -22,7 +22,7 @@ export const defaultMarathonSettings: MarathonSettings = {
   features: ['vips', 'task_killing', 'external_volumes', 'gpu_resources'],
   defaultNetwork: 'dcos',
   bridgeName: 'mesos-bridge',
-  servicePorts: [10_000, 20_000],
+  servicePortRange: [10_000, 20_000],
   newGroupsEnforceRole: true,
   enforceRole: new Map(),
 }
@@ -38,9 +38,9 @@ export interface GroupSettings {
 
 export function withEnforceRoleOfGroups(
   settings: MarathonSettings,
-  groups: readonly GroupSettings[],
+  groupSettings: readonly GroupSettings[],
 ): MarathonSettings {
-  const stated = groups.flatMap(({ id, enforceRole }) =>
+  const stated = groupSettings.flatMap(({ id, enforceRole }) =>
     enforceRole === undefined ? [] : [[id, enforceRole] as const],
   )
   return stated.length === 0 ? settings : { ...settings, enforceRole: new Map([...settings.enforceRole, ...stated]) }

@@ -39,7 +39,7 @@ type Plain = Options &
 
 export type FieldShape =
   | Plain
-  | (Options & { readonly type: 'either'; readonly pick: (value: DefinitionValueWithPath) => Plain })
+  | (Options & { readonly type: 'either'; readonly pick: (field: DefinitionValueWithPath) => Plain })
 
 const simple =
   (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', defaultOptions: Options = {}) =>
@@ -72,9 +72,9 @@ export const fieldShapeBuilders = {
   map: (itemShape: FieldShape, options: Options = {}): Plain => ({ type: 'map', itemShape, ...options }),
   labels: (options: Options = {}): Plain => ({ type: 'map', itemShape: { type: 'text' }, ...options }),
   object: (fields: FieldShapes, options: Options = {}): Plain => ({ type: 'object', fields, ...options }),
-  either: (pick: (value: DefinitionValueWithPath) => Plain, options: Options = {}): FieldShape => ({
+  either: (pickShape: (field: DefinitionValueWithPath) => Plain, options: Options = {}): FieldShape => ({
     type: 'either',
-    pick,
+    pick: pickShape,
     ...options,
   }),
 }
@@ -160,29 +160,29 @@ export class DefinitionFieldReader {
 
   readFields(fieldShapes: FieldShapes, parent: DefinitionValueWithPath, isStrict = false): Record<string, Json> {
     const normalizedFields: Record<string, Json> = {}
-    const knownNames: string[] = []
+    const knownFieldNames: string[] = []
     for (const [name, of] of Object.entries(fieldShapes)) {
       if ((of.sinceMinor ?? 0) > this.#minor) continue
-      knownNames.push(name)
+      knownFieldNames.push(name)
       const child = parent.at(name)
-      const given = child.isThere ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), parent, name)
-      if (given.isThere) {
+      const given = child.isSet ? child : new DefinitionValueWithPath(getFieldDefault(of, this.#minor), parent, name)
+      if (given.isSet) {
         const value = this.read(of, given)
         if (!isFieldWrittenByMarathon(of) && (of.default !== undefined || !isEmptyValueTreatedAsAbsent(of, value)))
           normalizedFields[name] = value
       } else if (of.required) this.#missing(parent, name, of, isStrict)
     }
     for (const fieldName of isObject(parent.value) ? Object.keys(parent.value) : []) {
-      if (knownNames.includes(fieldName)) continue
+      if (knownFieldNames.includes(fieldName)) continue
       const { path } = parent.at(fieldName)
       const sinceMinor = fieldShapes[fieldName]?.sinceMinor
-      const advice = sinceMinor === undefined ? 'remove it' : `remove it until you run Marathon 1.${sinceMinor}`
+      const suggestion = sinceMinor === undefined ? 'remove it' : `remove it until you run Marathon 1.${sinceMinor}`
       this.objections.push({
         kind: 'unknown',
         path,
         message: `Marathon does not know the field ${fieldName}.`,
-        advice,
-        known: knownNames,
+        advice: suggestion,
+        known: knownFieldNames,
       })
     }
     if (!isObject(parent.value) && !Object.values(fieldShapes).some(({ required }) => required)) {
@@ -192,13 +192,13 @@ export class DefinitionFieldReader {
     return normalizedFields
   }
 
-  #missing(parent: DefinitionValueWithPath, missingName: string, shape: FieldShape, isStrict: boolean): void {
-    const parentJson = JSON.stringify(parent.value)
+  #missing(parentField: DefinitionValueWithPath, missingName: string, shape: FieldShape, isStrict: boolean): void {
+    const parentJson = JSON.stringify(parentField.value)
     const fieldExample = `"${missingName}": ${shape.type === 'word' ? `"${shape.words.join('" or "')}"` : '…'}`
-    const [reason, suggestion] = isObject(parent.value)
+    const [reason, suggestion] = isObject(parentField.value)
       ? [`'${missingName}' is undefined on object: ${parentJson}`, `add ${fieldExample}`]
       : [`${parentJson} is not an object`, `write {${fieldExample}}`]
-    this.#malformed(parent.at(missingName), isStrict ? 'error.path.missing' : reason, 'is missing', suggestion)
+    this.#malformed(parentField.at(missingName), isStrict ? 'error.path.missing' : reason, 'is missing', suggestion)
   }
 
   #number({ type, min = -Infinity, max = Infinity }: Plain, numberField: DefinitionValueWithPath): Json {
@@ -223,23 +223,23 @@ export class DefinitionFieldReader {
   }
 
   #wrongType(field: DefinitionValueWithPath, typeName: keyof typeof types, code: string = types[typeName][0]): Json {
-    const [, name, suggestion] = types[typeName]
-    return this.#malformed(field, `error.expected.${code}`, `is not ${name}`, suggestion, { expectedType: typeName })
+    const [, label, suggestion] = types[typeName]
+    return this.#malformed(field, `error.expected.${code}`, `is not ${label}`, suggestion, { expectedType: typeName })
   }
 
   #malformed(
     { path, value }: DefinitionValueWithPath,
-    reason: string,
+    marathonErrorText: string,
     problemText: string,
-    advice: string,
+    suggestion: string,
     issueOverrides: Partial<DefinitionIssue> = {},
   ): Json {
     this.objections.push({
       kind: 'malformed',
       path,
-      reason,
+      reason: marathonErrorText,
       message: `${formatFieldName(path)} ${problemText}.`,
-      advice,
+      advice: suggestion,
       ...issueOverrides,
     })
     return isJson(value) ? structuredClone(value) : String(value)

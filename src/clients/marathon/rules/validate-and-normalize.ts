@@ -121,25 +121,25 @@ export interface NormalizedDefinitionWithIssues {
 export function validateAndNormalizeDefinition(
   kind: AppOrPodKind,
   rawDefinition: unknown,
-  context: DefinitionValidationContext & { readonly lasting?: true },
+  context: DefinitionValidationContext & { readonly asAfterRestart?: true },
 ): NormalizedDefinitionWithIssues {
   const draft = new DefinitionUnderValidation(fieldShapesByKind[kind], rawDefinition, context)
   for (const applyRule of [...rules[kind], validateEnvAndSecrets, validateRoles]) applyRule(draft)
-  if (context.lasting) {
+  if (context.asAfterRestart) {
     for (const healthCheck of findHealthChecksWithoutPort(draft)) draft.set(healthCheck.at('portIndex'), 0)
     if (draft.at('tty').value === false) draft.set(draft.at('tty'), undefined)
   }
   // Sort last, because the rules report list items by their original index.
-  sortSets(fieldShapesByKind[kind], draft.fields)
+  sortSets(fieldShapesByKind[kind], draft.normalizedFields)
   validateReservationsUnchanged(draft)
-  return { definition: draft.fields, objections: draft.objections }
+  return { definition: draft.normalizedFields, objections: draft.issues }
 }
 
-function sortSets(shapes: FieldShapes, fields: Record<string, Json>): void {
-  for (const fieldName of Object.keys(fields)) {
-    const shape = shapes[fieldName]
-    const value = fields[fieldName]
-    if (shape && typeof value === 'object') fields[fieldName] = sorted(shape, value)
+function sortSets(fieldShapes: FieldShapes, definitionFields: Record<string, Json>): void {
+  for (const fieldName of Object.keys(definitionFields)) {
+    const shape = fieldShapes[fieldName]
+    const fieldValue = definitionFields[fieldName]
+    if (shape && typeof fieldValue === 'object') definitionFields[fieldName] = sorted(shape, fieldValue)
   }
 }
 
@@ -147,9 +147,9 @@ function sorted(declaredShape: FieldShape, value: Json): Json {
   const shape = pickFieldShapeForValue(declaredShape, value)
   if (shape.type === 'object' && isObject(value)) sortSets(shape.fields, value)
   if (shape.type !== 'list' || !Array.isArray(value)) return value
-  const items = value.map(item => sorted(shape.itemShape, item))
-  if (!shape.isSet || items.length < 2) return items
-  return [...new Map(items.map(item => [toCanonicalJson(item), item]))]
+  const sortedItems = value.map(item => sorted(shape.itemShape, item))
+  if (!shape.isSet || sortedItems.length < 2) return sortedItems
+  return [...new Map(sortedItems.map(item => [toCanonicalJson(item), item]))]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([, item]) => item)
 }

@@ -53,10 +53,10 @@ const csi = object({
 export const appVolumesFieldShape = list(
   either(volume => {
     const mountFields = { containerPath: requiredText(), mode: word(['RW', 'RO'], required) }
-    if (volume.at('persistent').isThere) return object({ ...mountFields, persistent })
-    if (volume.at('external').isThere)
+    if (volume.at('persistent').isSet) return object({ ...mountFields, persistent })
+    if (volume.at('external').isSet)
       return object({ ...mountFields, external: volume.at('external', 'provider').text === 'csi' ? csi : dvdi })
-    if (volume.at('secret').isThere) return object({ containerPath: requiredText(), secret: requiredText() })
+    if (volume.at('secret').isSet) return object({ containerPath: requiredText(), secret: requiredText() })
     return object({ ...mountFields, hostPath: requiredText() })
   }),
   { default: [] },
@@ -69,8 +69,8 @@ export const residencyFieldShape = object({
 
 export const podVolumesFieldShape = list(
   either(volume => {
-    if (volume.at('persistent').isThere) return object({ name: requiredText(), persistent })
-    if (volume.at('secret').isThere) return object({ name: requiredText(), secret: requiredText() })
+    if (volume.at('persistent').isSet) return object({ name: requiredText(), persistent })
+    if (volume.at('secret').isSet) return object({ name: requiredText(), secret: requiredText() })
     return object({ name: name(required), host: text() })
   }),
 )
@@ -82,9 +82,9 @@ export const volumeMountsFieldShape = list(
 /** Returns the persistent or external volumes of an app or a pod. */
 export const getVolumesOfType = (
   root: Pick<DefinitionValueWithPath, 'at'>,
-  type: 'persistent' | 'external',
+  volumeType: 'persistent' | 'external',
 ): readonly DefinitionValueWithPath[] =>
-  [...root.at('container', 'volumes').items, ...root.at('volumes').items].filter(volume => volume.at(type).isThere)
+  [...root.at('container', 'volumes').items, ...root.at('volumes').items].filter(volume => volume.at(volumeType).isSet)
 
 export const hasPersistentVolumes = (definition: Pick<DefinitionValueWithPath, 'at'>): boolean =>
   getVolumesOfType(definition, 'persistent').length > 0
@@ -92,13 +92,13 @@ export const hasPersistentVolumes = (definition: Pick<DefinitionValueWithPath, '
 const unknownSecret = 'volume.secret must refer to an existing secret'
 
 export function validateAppVolumes(draft: DefinitionUnderValidation): void {
-  const volumes = draft.at('container', 'volumes')
-  for (const volume of volumes.items) validateSecretReference(draft, volume, unknownSecret)
+  const volumesField = draft.at('container', 'volumes')
+  for (const volume of volumesField.items) validateSecretReference(draft, volume, unknownSecret)
   for (const volume of getVolumesOfType(draft, 'persistent')) {
-    const containerPath = volume.at('containerPath')
-    if (containerPath.text?.includes('/'))
+    const containerPathField = volume.at('containerPath')
+    if (containerPathField.text?.includes('/'))
       draft.refuse(
-        containerPath,
+        containerPathField,
         'value must not contain "/"',
         'write a name such as "data", and mount that as "hostPath" of a second volume',
       )
@@ -109,49 +109,49 @@ export function validateAppVolumes(draft: DefinitionUnderValidation): void {
   // Marathon limits the instances of a single writer only if it has no other kind of CSI volume.
   const isAllSingleWriter = externalVolumes.filter(getCsiAccessMode).every(isSingleWriter)
   for (const volume of externalVolumes) {
-    const provider = volume.at('external', 'provider')
+    const providerField = volume.at('external', 'provider')
     draft.needFeature(volume, 'external_volumes')
-    if (provider.text === 'dvdi') dvdiVolume(draft, volume)
-    else if (provider.text === 'csi' && draft.settings.minor >= 11) csiVolume(draft, volume, isAllSingleWriter)
+    if (providerField.text === 'dvdi') dvdiVolume(draft, volume)
+    else if (providerField.text === 'csi' && draft.settings.minor >= 11) csiVolume(draft, volume, isAllSingleWriter)
     else
       draft.refuse(
-        provider,
-        provider.isThere ? 'is unknown provider' : 'not defined',
+        providerField,
+        providerField.isSet ? 'is unknown provider' : 'not defined',
         'write "dvdi", or since Marathon 1.11 "csi"',
       )
   }
   draft.refuseRepeated(
-    pluckFieldFromEachItem(volumes.items, 'external', 'name'),
+    pluckFieldFromEachItem(volumesField.items, 'external', 'name'),
     'Volume names must be unique',
-    volumes.path,
+    volumesField.path,
   )
-  const residency = draft.at('residency')
+  const residencyField = draft.at('residency')
   if (hasPersistentVolumes(draft))
-    draft.set(residency, { relaunchEscalationTimeoutSeconds: 3600, taskLostBehavior: 'WAIT_FOREVER' })
-  else draft.ignore(residency, 'without a persistent volume')
+    draft.set(residencyField, { relaunchEscalationTimeoutSeconds: 3600, taskLostBehavior: 'WAIT_FOREVER' })
+  else draft.ignore(residencyField, 'without a persistent volume')
 }
 
-function checkMount(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath, mustWrite: boolean): void {
+function checkMount(draft: DefinitionUnderValidation, volume: DefinitionValueWithPath, mustBeWritable: boolean): void {
   const path = volume.at('containerPath')
-  const mode = volume.at('mode')
+  const modeField = volume.at('mode')
   if (path.text === '.' || path.text === '..') draft.refuse(path, 'is one of (.,..)', 'write a name such as "data"')
-  if (mustWrite && mode.text === 'RO') draft.refuse(mode, 'does not equal RW', 'write "RW"')
+  if (mustBeWritable && modeField.text === 'RO') draft.refuse(modeField, 'does not equal RW', 'write "RW"')
 }
 
 const fillType = (draft: DefinitionUnderValidation, persistentField: DefinitionValueWithPath): void =>
-  draft.fill(persistentField.at('type'), persistentField.at('profileName').isThere ? 'mount' : 'root')
+  draft.fill(persistentField.at('type'), persistentField.at('profileName').isSet ? 'mount' : 'root')
 
 function persistentVolume(draft: DefinitionUnderValidation, info: DefinitionValueWithPath): void {
-  const size = info.at('size')
-  const maxSize = info.at('maxSize')
+  const sizeField = info.at('size')
+  const maxSizeField = info.at('maxSize')
   const constraints = info.at('constraints')
   const diskType = info.at('type').text ?? 'root'
-  if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in MB')
+  if (sizeField.number === 0) draft.refuse(sizeField, 'got 0, expected more than 0', 'write its size in MB')
   if (diskType === 'root' && constraints.items.length > 0)
     draft.refuse(info, 'Constraints on root volumes are not supported', 'set "type" to "path" or "mount"')
-  if (maxSize.isThere && diskType !== 'mount')
+  if (maxSizeField.isSet && diskType !== 'mount')
     draft.refuse(info, 'Only mount volumes can have maxSize', 'set "type" to "mount"')
-  if ((maxSize.number ?? Infinity) <= (size.number ?? 0))
+  if ((maxSizeField.number ?? Infinity) <= (sizeField.number ?? 0))
     draft.refuse(info, 'Max size must be larger than size', 'raise "maxSize"')
   for (const at of constraints.items) {
     const [constraintField, operator, pathPattern] = at.items.map(({ text }) => text)
@@ -187,26 +187,26 @@ function dvdiVolume(draft: DefinitionUnderValidation, volume: DefinitionValueWit
   const nameField = volume.at('external', 'name')
   const size = volume.at('external', 'size')
   const driverOptions = volume.at('external', 'options')
-  const driver = driverOptions.at('dvdi/driver')
+  const driverField = driverOptions.at('dvdi/driver')
   const isDocker = draft.at('container', 'type').text === 'DOCKER'
   checkMount(draft, volume, !isDocker)
   if (!nameField.text) draft.refuse(nameField, 'must not be empty', 'name the volume')
-  if (!label.test(driver.text ?? ''))
+  if (!label.test(driverField.text ?? ''))
     draft.refuse(
-      driver,
-      driver.isThere ? 'is no name of a driver' : 'not defined',
+      driverField,
+      driverField.isSet ? 'is no name of a driver' : 'not defined',
       'for example "options": {"dvdi/driver": "rexray"}',
       { reportedAt: [...volume.path, 'external', 'options("dvdi/driver")'] },
     )
   for (const [optionKey, optionField] of driverOptions.fields) {
-    const valuePattern = driver.text === 'rexray' ? rexrayOptions.get(optionKey) : undefined
+    const valuePattern = driverField.text === 'rexray' ? rexrayOptions.get(optionKey) : undefined
     if (!optionName.test(optionKey)) draft.refuse(optionField, 'is no name of an option', 'begin it with "dvdi/"')
     else if (isDocker && optionKey !== 'dvdi/driver')
       draft.refuse(optionField, 'must only contain dvdi/driver', 'remove it, or use "type": "MESOS"')
     else if (valuePattern?.test(optionField.text ?? '') === false)
       draft.refuse(optionField, `must match ${valuePattern.source}`, 'correct or remove it')
   }
-  if (isDocker && size.isThere) draft.refuse(size, 'must be undefined for Docker containers', 'remove it')
+  if (isDocker && size.isSet) draft.refuse(size, 'must be undefined for Docker containers', 'remove it')
   else if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in GiB, or remove it')
   if ((draft.at('instances').number ?? 1) > 1)
     draft.refuse(
@@ -239,7 +239,7 @@ function csiVolume(
 ): void {
   const capability = volume.at('external', 'options', 'capability')
   const accessModeField = capability.at('accessMode')
-  const accessType = capability.at('accessType')
+  const accessTypeField = capability.at('accessType')
   const instancesField = draft.at('instances')
   const { text: accessMode = '' } = accessModeField
   const isWritable = volume.at('mode').text === 'RW'
@@ -250,9 +250,9 @@ function csiVolume(
       `use one of ${accessModes.join(', ')}`,
       issueCausesHttp500,
     )
-  else if (accessType.text !== 'block' && accessType.text !== 'mount')
-    draft.refuse(accessType, 'is invalid', 'write "block" or "mount"', issueCausesHttp500)
-  else if (accessType.text === 'mount' && !capability.at('fsType').isThere)
+  else if (accessTypeField.text !== 'block' && accessTypeField.text !== 'mount')
+    draft.refuse(accessTypeField, 'is invalid', 'write "block" or "mount"', issueCausesHttp500)
+  else if (accessTypeField.text === 'mount' && !capability.at('fsType').isSet)
     draft.refuse(
       capability,
       'fsType must be specified with mount access type CSI volumes.',

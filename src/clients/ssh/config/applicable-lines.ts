@@ -41,9 +41,9 @@ export class ApplicableLines {
   readonly notes: SshConfigNote[] = []
   /** The first file with a say about this host that somebody else could have written. */
   untrustedFile: UntrustedSshFile | undefined
-  readonly #path: string
+  readonly #configPath: string
   readonly #destination: SshDestination
-  readonly #files: SshFileCache
+  readonly #fileCache: SshFileCache
   readonly #skippedFiles = new Set<string>()
   #wantsFinalPass = false
   #isTagUndecided = false
@@ -51,9 +51,9 @@ export class ApplicableLines {
   #finalHostName: string | undefined
 
   private constructor(configPath: string, destination: SshDestination, fileCache: SshFileCache) {
-    this.#path = configPath
+    this.#configPath = configPath
     this.#destination = destination
-    this.#files = fileCache
+    this.#fileCache = fileCache
   }
 
   /** @throws SshConfigLineError, or the error of a file that can't be read */
@@ -71,15 +71,15 @@ export class ApplicableLines {
   }
 
   get user(): string {
-    return this.#destination.user ?? this.valueOf('user') ?? this.#files.localUser()
+    return this.#destination.user ?? this.valueOf('user') ?? this.#fileCache.localUser()
   }
 
   valueOf(keyword: string): string | undefined {
     return this.first.get(keyword)?.args[0]
   }
 
-  note({ location }: Pick<SshConfigLine, 'location'>, noteText: string, concern: SshConcern = 'always'): void {
-    this.notes.push({ concern, text: `${location}: ${noteText}.` })
+  note({ location }: Pick<SshConfigLine, 'location'>, noteText: string, affectedPhase: SshConcern = 'always'): void {
+    this.notes.push({ concern: affectedPhase, text: `${location}: ${noteText}.` })
   }
 
   get #writtenHostName(): string {
@@ -87,16 +87,16 @@ export class ApplicableLines {
     return this.valueOf('hostname')?.replaceAll(/%[h%]/g, token => (token === '%h' ? host : '%')) ?? host
   }
 
-  async #readFile(configPath: string, outer: BlockApplies, depth: number): Promise<void> {
-    const { lines, untrusted } = await this.#files.config(configPath)
-    if (outer !== false) this.untrustedFile ??= untrusted
-    let blockApplies = outer
+  async #readFile(configPath: string, outerBlockApplies: BlockApplies, includeDepth: number): Promise<void> {
+    const { lines, untrusted } = await this.#fileCache.readConfig(configPath)
+    if (outerBlockApplies !== false) this.untrustedFile ??= untrusted
+    let blockApplies = outerBlockApplies
     for (const line of lines) {
       this.#wantsFinalPass ||= requestsFinalPass(line)
       if (line.keyword === 'host' || line.keyword === 'match') {
-        const innerApplies = outer !== false && this.#evaluateBlock(line)
-        blockApplies = innerApplies === true ? outer : innerApplies
-      } else if (line.keyword === 'include') await this.#include(line, blockApplies, depth + 1)
+        const innerApplies = outerBlockApplies !== false && this.#evaluateBlock(line)
+        blockApplies = innerApplies === true ? outerBlockApplies : innerApplies
+      } else if (line.keyword === 'include') await this.#include(line, blockApplies, includeDepth + 1)
       else if (blockApplies !== false) this.#apply(line, blockApplies)
     }
   }
@@ -109,15 +109,15 @@ export class ApplicableLines {
       host: this.#finalHostName ?? this.#writtenHostName,
       originalHost,
       user: this.user,
-      localUser: this.#files.localUser,
+      getLocalUser: this.#fileCache.localUser,
       tag: this.#isTagUndecided ? undefined : (this.valueOf('tag') ?? ''),
       isFinalPass: this.#finalHostName !== undefined,
     })
   }
 
-  async #include(line: SshConfigLine, blockApplies: BlockApplies, depth: number): Promise<void> {
+  async #include(line: SshConfigLine, blockApplies: BlockApplies, includeDepth: number): Promise<void> {
     if (blockApplies !== false && !this.#isUsable(line)) return
-    if (blockApplies !== false && depth > maxIncludeDepth)
+    if (blockApplies !== false && includeDepth > maxIncludeDepth)
       throw new SshConfigLineError(
         line,
         `this file includes itself, or nests deeper than ${maxIncludeDepth} files`,
@@ -125,26 +125,26 @@ export class ApplicableLines {
       )
     for (const glob of line.args) {
       for (const path of await this.#findIncluded(glob, text => blockApplies !== false && this.note(line, text))) {
-        if (blockApplies !== false) await this.#readFile(path, blockApplies, depth)
+        if (blockApplies !== false) await this.#readFile(path, blockApplies, includeDepth)
         else if (!this.#skippedFiles.has(path)) {
           // Only its `Match final` matters: ssh obeys that even in a file that does not apply.
           this.#skippedFiles.add(path)
-          await this.#readFile(path, false, depth).catch(() => {})
+          await this.#readFile(path, false, includeDepth).catch(() => {})
         }
       }
     }
   }
 
   async #findIncluded(rawPattern: string, addNote: (noteText: string) => void): Promise<readonly string[]> {
-    const { host: alias, port = Number(this.valueOf('port') ?? 22) } = this.#destination
-    const values = { alias, host: this.#finalHostName ?? this.#writtenHostName, port, user: this.user }
-    const glob = expandTilde(expandPathTokens(rawPattern, values, token => addNote(`dcosctl can't expand ${token}`)))
-    if (isAbsolute(glob)) return this.#files.glob(glob)
+    const { host: hostAlias, port = Number(this.valueOf('port') ?? 22) } = this.#destination
+    const values = { hostAlias, host: this.#finalHostName ?? this.#writtenHostName, port, user: this.user }
+    const pattern = expandTilde(expandPathTokens(rawPattern, values, token => addNote(`dcosctl can't expand ${token}`)))
+    if (isAbsolute(pattern)) return this.#fileCache.glob(pattern)
     // Releases up to 0.4 looked only beside the configuration, so that place stays first.
     const defaultFolder = expandTilde('~/.ssh')
-    const configFolder = resolve(dirname(this.#path))
-    const siblingFiles = configFolder === defaultFolder ? [] : await this.#files.glob(`${configFolder}/${glob}`)
-    if (siblingFiles.length === 0) return this.#files.glob(`${defaultFolder}/${glob}`)
+    const configFolder = resolve(dirname(this.#configPath))
+    const siblingFiles = configFolder === defaultFolder ? [] : await this.#fileCache.glob(`${configFolder}/${pattern}`)
+    if (siblingFiles.length === 0) return this.#fileCache.glob(`${defaultFolder}/${pattern}`)
     addNote(`dcosctl takes ${rawPattern} from ${configFolder}, and ssh from ~/.ssh; write the whole path`)
     return siblingFiles
   }
@@ -185,13 +185,13 @@ export class ApplicableLines {
     else if (decisiveKeywords.has(line.keyword)) {
       const suggestion = `limit that block to other hosts, or set ${line.name} for ${this.#destination.host} above it`
       throw new SshConfigLineError(block, message, suggestion)
-    } else if (!keywordRule?.agreesWith?.test(line.args[0] ?? '')) this.note(block, message, keywordRule?.concern)
+    } else if (!keywordRule?.agreesWith?.test(line.args[0] ?? '')) this.note(block, message, keywordRule?.affectedPhase)
   }
 
   /** Notes any mistake in the line, and returns false if that leaves nothing to use. */
   #isUsable(line: SshConfigLine): boolean {
-    const mistake = findMistake(line)
-    if (mistake) this.note(line, mistake)
+    const syntaxError = findMistake(line)
+    if (syntaxError) this.note(line, syntaxError)
     return Boolean(line.args[0])
   }
 }

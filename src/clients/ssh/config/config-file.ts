@@ -25,18 +25,18 @@ const maxFileBytes = 64 * 1024 * 1024
 const groupOrWorldWriteBits = 0o022
 
 /** A missing file and a folder are empty, as they are for ssh. @throws OperationError */
-export async function readSshConfigFile(path: string): Promise<SshConfigFile> {
-  const fileHandle = await ignoreMissing(open(path))
+export async function readSshConfigFile(configPath: string): Promise<SshConfigFile> {
+  const fileHandle = await ignoreMissing(open(configPath))
   if (!fileHandle) return { lines: [] }
   try {
     // Ask the open file, so that the owner is that of the text which is read.
-    const stats = await fileHandle.stat()
-    if (stats.isDirectory()) return { lines: [] }
-    const text = String(await readWithSizeLimit(fileHandle, maxFileBytes))
-    const lines = parseSshConfig(text).map(line => ({ ...line, location: `${path}:${line.lineNumber}` }))
-    return { lines, untrusted: lines.length > 0 ? findWhyUntrusted(path, stats) : undefined }
+    const fileStats = await fileHandle.stat()
+    if (fileStats.isDirectory()) return { lines: [] }
+    const configText = String(await readWithSizeLimit(fileHandle, maxFileBytes))
+    const lines = parseSshConfig(configText).map(line => ({ ...line, location: `${configPath}:${line.lineNumber}` }))
+    return { lines, untrusted: lines.length > 0 ? findWhyUntrusted(configPath, fileStats) : undefined }
   } catch (cause) {
-    throw new OperationError(`${path} can't be read`, { cause })
+    throw new OperationError(`${configPath} can't be read`, { cause })
   } finally {
     await fileHandle.close()
   }

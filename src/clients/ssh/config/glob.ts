@@ -15,8 +15,8 @@ export async function globPaths(pattern: string): Promise<readonly string[]> {
 async function findNames(folder: string, globSegment: string): Promise<readonly string[]> {
   if (!/[*?[\\]/.test(globSegment)) return [globSegment]
   const segmentRegex = new RegExp(`^${globSegment.replaceAll(/\[(!?)(.[^\]]*)\]|\\?./gs, toExpression)}$`, 's')
-  const names = await readdir(`${folder}/`).catch(() => [])
-  return names.filter(name => segmentRegex.test(name) && (!name.startsWith('.') || globSegment.startsWith('.')))
+  const entryNames = await readdir(`${folder}/`).catch(() => [])
+  return entryNames.filter(name => segmentRegex.test(name) && (!name.startsWith('.') || globSegment.startsWith('.')))
 }
 
 function toExpression(globToken: string, negation: string | undefined, bracketBody: string | undefined): string {

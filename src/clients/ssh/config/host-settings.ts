@@ -10,7 +10,7 @@ import { expandPathTokens, getTokenValue, type SshTokenValues } from './tokens.t
 
 /** Tokens are expanded, but a leading `~/` is not. What is undefined is not configured. */
 export interface SshHostSettings extends SshTokenValues {
-  readonly hasUser: boolean
+  readonly hasExplicitUser: boolean
   readonly addressFamily: 4 | 6 | undefined
   /** Empty for `none`. */
   readonly identityFiles: readonly string[] | undefined
@@ -18,7 +18,7 @@ export interface SshHostSettings extends SshTokenValues {
   readonly identityAgent: string | undefined
   readonly certificateFile: string | undefined
   /** The jump hosts, nearest first. Empty for `none`, also for `ProxyCommand none`. */
-  readonly proxyJump: { readonly hosts: readonly string[]; readonly location: string } | undefined
+  readonly proxyJump: { readonly jumpHosts: readonly string[]; readonly location: string } | undefined
   readonly proxyCommand: ProxyCommand | undefined
   readonly userKnownHostsFiles: readonly string[] | undefined
   readonly globalKnownHostsFiles: readonly string[] | undefined
@@ -44,28 +44,28 @@ export async function resolveSshHostSettings(
   for (const line of first.values()) checkLine(line, lines, proxyCommandLine !== undefined)
   const portLine = first.get('port')
   const loginTokenValues = {
-    alias: destination.host,
+    hostAlias: destination.host,
     host: lines.hostName,
     port: destination.port ?? (portLine ? parseAt(portLine, () => parsePort(portLine.args[0] ?? '')) : 22),
     user: lines.user,
     hostKeyAlias: lines.valueOf('hostkeyalias')?.toLowerCase(),
   }
   const jumpLine = first.get('proxyjump') ?? (proxyCommandLine ? undefined : first.get('proxycommand'))
-  const proxyJump = jumpLine && { hosts: readJumpHosts(jumpLine, loginTokenValues), location: jumpLine.location }
-  const lastJump = proxyJump?.hosts.at(-1)
-  const values = { ...loginTokenValues, jumpHost: lastJump && parseJumpHost(lastJump).host }
+  const proxyJump = jumpLine && { jumpHosts: readJumpHosts(jumpLine, loginTokenValues), location: jumpLine.location }
+  const lastJumpText = proxyJump?.jumpHosts.at(-1)
+  const values = { ...loginTokenValues, jumpHost: lastJumpText && parseJumpHost(lastJumpText).host }
   const expandPaths = (line: SshConfigLine) =>
     line.args.map(path => expandPathTokens(path, values, token => lines.note(line, `dcosctl can't expand ${token}`)))
-  const agentLine = first.get('identityagent')
+  const identityAgentLine = first.get('identityagent')
   const knownHostsLine = first.get('userknownhostsfile')
   const identityFiles = [...lines.identityFiles].flatMap(expandPaths)
   return {
     ...values,
-    hasUser: destination.user !== undefined || first.has('user'),
+    hasExplicitUser: destination.user !== undefined || first.has('user'),
     addressFamily: ({ inet: 4, inet6: 6 } as const)[lines.valueOf('addressfamily')?.toLowerCase() ?? ''],
     identityFiles: identityFiles.length > 0 ? [...new Set(identityFiles.filter(file => !isNone([file])))] : undefined,
     identitiesOnly: /^(yes|true)$/i.test(lines.valueOf('identitiesonly') ?? ''),
-    identityAgent: agentLine && expandPaths(agentLine)[0],
+    identityAgent: identityAgentLine && expandPaths(identityAgentLine)[0],
     certificateFile: lines.valueOf('certificatefile'),
     proxyJump,
     proxyCommand: proxyCommandLine && buildProxyCommand(proxyCommandLine, values, lines.untrustedFile),
@@ -80,24 +80,24 @@ const isNone = (args: readonly string[] | undefined): boolean => args?.join().to
 /** Refuses or notes a line that dcosctl does not follow as ssh does. */
 function checkLine(line: SshConfigLine, lines: ApplicableLines, hasProxyCommand: boolean): void {
   const { keyword, name, args } = line
-  const [value = ''] = args
+  const [firstArg = ''] = args
   const suggestion = keyword === 'proxyusefdpass' && !hasProxyCommand ? undefined : refusedKeywords[keyword]
-  if (suggestion && !offValue.test(value))
+  if (suggestion && !offValue.test(firstArg))
     throw new SshConfigLineError(line, `dcosctl does not support ${name}`, suggestion)
   const keywordRule = unsupportedKeywords.get(keyword)
-  if (keywordRule && !keywordRule.agreesWith?.test(value))
-    lines.note(line, `dcosctl does not follow ${name}`, keywordRule.concern)
+  if (keywordRule && !keywordRule.agreesWith?.test(firstArg))
+    lines.note(line, `dcosctl does not follow ${name}`, keywordRule.affectedPhase)
   // Whether ssh expands them depends on its version, and some gateways need `%` in the user name.
-  if (keyword === 'user' && /%|\$\{/.test(value)) lines.note(line, 'dcosctl expands no tokens in User', 'login')
+  if (keyword === 'user' && /%|\$\{/.test(firstArg)) lines.note(line, 'dcosctl expands no tokens in User', 'login')
 }
 
 function readJumpHosts(line: SshConfigLine, tokenValues: SshTokenValues): readonly string[] {
   if (isNone(line.args)) return []
   const expand = (jump: string) => jump.replaceAll(/%([%hnpr])/g, (_, token) => getTokenValue(token, tokenValues) ?? '')
   const rawJumps = line.args.join('').replace(/#.*/, '').split(',')
-  const hosts = rawJumps.filter(jump => jump !== '').map(jump => (jump.startsWith('ssh://') ? jump : expand(jump)))
-  parseAt(line, () => hosts.map(parseJumpHost))
-  return hosts
+  const jumpHosts = rawJumps.filter(jump => jump !== '').map(jump => (jump.startsWith('ssh://') ? jump : expand(jump)))
+  parseAt(line, () => jumpHosts.map(parseJumpHost))
+  return jumpHosts
 }
 
 function parseAt<T>(line: SshConfigLine, parse: () => T): T {

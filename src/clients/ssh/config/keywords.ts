@@ -1,6 +1,6 @@
 // What dcosctl does with each keyword of ssh_config(5). Keywords are in lower case.
 
-const words = (text: string): readonly string[] => text.trim().split(/\s+/)
+const words = (wordList: string): readonly string[] => wordList.trim().split(/\s+/)
 
 /** These decide which machine is reached, as whom, and by which host key. dcosctl does not guess their value. */
 export const decisiveKeywords: ReadonlySet<string> = new Set(
@@ -21,13 +21,13 @@ export const followedKeywords: ReadonlySet<string> = new Set([
 export type SshConcern = 'always' | 'route' | 'login' | 'host key'
 
 interface UnsupportedKeyword {
-  readonly concern: SshConcern
+  readonly affectedPhase: SshConcern
   /** Values with which ssh does what dcosctl does. */
   readonly agreesWith?: RegExp
 }
 
-const unsupported = (keywordText: string, concern: SshConcern, agreesWith?: RegExp) =>
-  words(keywordText).map(keyword => [keyword, { concern, ...(agreesWith && { agreesWith }) }] as const)
+const unsupported = (keywordText: string, affectedPhase: SshConcern, agreesWith?: RegExp) =>
+  words(keywordText).map(keyword => [keyword, { affectedPhase, ...(agreesWith && { agreesWith }) }] as const)
 
 export const offValue = /^(no|false|none)$/i
 

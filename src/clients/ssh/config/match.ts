@@ -16,7 +16,7 @@ export interface MatchFacts {
   readonly host: string
   readonly originalHost: string
   readonly user: string
-  readonly localUser: () => string
+  readonly getLocalUser: () => string
   /** Undefined if an undecided block may have set it. */
   readonly tag: string | undefined
   readonly isFinalPass: boolean
@@ -69,7 +69,7 @@ function evaluateCriterion({ name, patterns }: Criterion, facts: MatchFacts): bo
     case 'user':
       return matchesPatterns(facts.user)
     case 'localuser':
-      return matchesPatterns(facts.localUser())
+      return matchesPatterns(facts.getLocalUser())
     case 'tagged':
       return facts.tag === '' ? patterns === '' : facts.tag === undefined ? undefined : matchesPatterns(facts.tag)
     default:

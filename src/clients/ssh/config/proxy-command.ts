@@ -6,7 +6,7 @@ export interface ProxyCommand {
   /** For a shell. It may contain a secret, so messages show `location` instead. */
   readonly command: string
   /** `file:line`. */
-  readonly location: string
+  readonly fileAndLine: string
 }
 
 /**
@@ -27,16 +27,16 @@ export function buildProxyCommand(
   untrusted: UntrustedSshFile | undefined,
 ): ProxyCommand {
   if (untrusted) throw new SshConfigLineError(line, `ProxyCommand is not run: ${untrusted.reason}`, untrusted.remedy)
-  const command = line.rawValue.replaceAll(/%(.?)/g, (tokenText, token: string) => {
-    const value = /[%hknpr]/.test(token) ? getTokenValue(token, tokenValues) : undefined
-    if (value === undefined)
+  const command = line.rawValue.replaceAll(/%(.?)/g, (tokenText, tokenLetter: string) => {
+    const tokenValue = /[%hknpr]/.test(tokenLetter) ? getTokenValue(tokenLetter, tokenValues) : undefined
+    if (tokenValue === undefined)
       throw new SshConfigLineError(line, `ProxyCommand has no token ${tokenText}`, 'write %% for a percent sign')
-    if (token === '%' || (token === 'r' ? plainUser : plainHost).test(value)) return value
+    if (tokenLetter === '%' || (tokenLetter === 'r' ? plainUser : plainHost).test(tokenValue)) return tokenValue
     throw new SshConfigLineError(
       line,
-      `ProxyCommand is not run: ${tokenText} would be ${JSON.stringify(value)}, which is not a plain name`,
+      `ProxyCommand is not run: ${tokenText} would be ${JSON.stringify(tokenValue)}, which is not a plain name`,
       `if that name is right, give it a Host block whose ProxyCommand has no ${tokenText}`,
     )
   })
-  return { command, location: line.location }
+  return { command, fileAndLine: line.location }
 }

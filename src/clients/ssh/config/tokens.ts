@@ -6,7 +6,7 @@ import { expandTilde } from '../identities.ts'
 /** What the tokens stand for. */
 export interface SshTokenValues {
   /** The host as it was typed. */
-  readonly alias: string
+  readonly hostAlias: string
   readonly host: string
   readonly port: number
   readonly user: string
@@ -16,8 +16,8 @@ export interface SshTokenValues {
 }
 
 /** Returns the value of a token such as `h`, or undefined if there is no such token. */
-export function getTokenValue(token: string, values: SshTokenValues): string | undefined {
-  const { alias, host, port, user, hostKeyAlias, jumpHost = '' } = values
+export function getTokenValue(tokenLetter: string, tokenValues: SshTokenValues): string | undefined {
+  const { hostAlias, host, port, user, hostKeyAlias, jumpHost = '' } = tokenValues
   const getterByToken: Readonly<Record<string, () => unknown>> = {
     '%': () => '%',
     C: () => createHash('sha1').update(`${hostname()}${host}${port}${user}${jumpHost}`).digest('hex'),
@@ -25,23 +25,23 @@ export function getTokenValue(token: string, values: SshTokenValues): string | u
     h: () => host,
     i: () => process.getuid?.(),
     j: () => jumpHost,
-    k: () => hostKeyAlias ?? alias,
+    k: () => hostKeyAlias ?? hostAlias,
     L: () => hostname().split('.')[0],
     l: hostname,
-    n: () => alias,
+    n: () => hostAlias,
     p: () => port,
     r: () => user,
     u: () => userInfo().username,
   }
-  return getterByToken[token]?.()?.toString()
+  return getterByToken[tokenLetter]?.()?.toString()
 }
 
 /** Expands a path, except for a leading `~/`. What can't be expanded stays in place, and is passed to `onUnknown`. */
 export function expandPathTokens(path: string, values: SshTokenValues, onUnknown: (tokenText: string) => void): string {
-  return path.replaceAll(/^~[^/]+|%(.?)|\$\{([^}]*)\}/g, (tokenText, letter?: string, variable?: string) => {
+  return path.replaceAll(/^~[^/]+|%(.?)|\$\{([^}]*)\}/g, (tokenText, letter?: string, envName?: string) => {
     const ownHome = () => (tokenText === `~${userInfo().username}` ? expandTilde('~') : undefined)
     const expansion =
-      letter !== undefined ? getTokenValue(letter, values) : variable !== undefined ? process.env[variable] : ownHome()
+      letter !== undefined ? getTokenValue(letter, values) : envName !== undefined ? process.env[envName] : ownHome()
     if (expansion === undefined) onUnknown(tokenText)
     return expansion ?? tokenText
   })

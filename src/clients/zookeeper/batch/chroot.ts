@@ -10,8 +10,8 @@ import { statBytes } from './stat.ts'
 /** Returns the prefix for all paths: the chroot's bytes, which is empty if there is none. */
 export const toChrootPrefix = (chroot = ''): ByteString => Buffer.from(chroot).toString('latin1')
 
-const addChroot = (prefix: ByteString, path: ByteString): ByteString =>
-  path === '/' && prefix !== '' ? prefix : `${prefix}${path}`
+const addChroot = (chrootPrefix: ByteString, path: ByteString): ByteString =>
+  path === '/' && chrootPrefix !== '' ? chrootPrefix : `${chrootPrefix}${path}`
 
 /** Returns the path as seen from the chroot, or undefined if it is outside. */
 export function stripChroot(prefix: ByteString, path: ByteString): ByteString | undefined {
@@ -74,56 +74,56 @@ function copySkipped(reader: JuteReader, writer: FrameWriter, skipFields: () => 
 }
 
 /** Copies a multi's headers, and calls `copyPart` after each but the last. */
-function copyMulti(reader: JuteReader, writer: FrameWriter, copyPart: (opCode: number) => void): void {
+function copyMulti(reader: JuteReader, writer: FrameWriter, copyOperation: (opCode: number) => void): void {
   for (;;) {
     const opCode = reader.int()
     const isLast = reader.boolean()
     writer.int(opCode).boolean(isLast).int(reader.int())
     if (isLast) return
-    copyPart(opCode)
+    copyOperation(opCode)
   }
 }
 
 export class ChrootTranslator {
-  readonly #prefix: ByteString
-  readonly #scratch = new FrameWriter()
+  readonly #chrootPrefix: ByteString
+  readonly #scratchWriter = new FrameWriter()
 
   constructor(chrootPrefix: ByteString) {
-    this.#prefix = chrootPrefix
+    this.#chrootPrefix = chrootPrefix
   }
 
   /** Returns the request that `writeBody` writes, with the server's paths. */
   encodeRequest(opCode: number, writeBody: (writer: FrameWriter) => void): Buffer {
-    const scratchWriter = this.#scratch
+    const scratchWriter = this.#scratchWriter
     scratchWriter.take() // Discards what a request that threw has left.
     writeBody(scratchWriter)
     if (requestsWithoutPath.has(opCode)) return scratchWriter.take()
     const reader = new JuteReader(scratchWriter.take())
-    const copyPart = (partOpCode: number) => {
-      scratchWriter.string(addChroot(this.#prefix, reader.string()))
+    const copyOperation = (partOpCode: number) => {
+      scratchWriter.string(addChroot(this.#chrootPrefix, reader.string()))
       copySkipped(reader, scratchWriter, () => skipRequestFields(partOpCode, reader))
     }
-    if (opCode === opCodes.multi || opCode === opCodes.multiRead) copyMulti(reader, scratchWriter, copyPart)
-    else copyPart(opCode)
+    if (opCode === opCodes.multi || opCode === opCodes.multiRead) copyMulti(reader, scratchWriter, copyOperation)
+    else copyOperation(opCode)
     return scratchWriter.take()
   }
 
   /** Returns a successful response, with the names of created znodes as seen from the chroot. */
   decodeResponse(opCode: number, reader: JuteReader): JuteReader {
     if (opCode !== opCodes.multi && !createRequests.has(opCode)) return reader
-    const writer = this.#scratch
+    const writer = this.#scratchWriter
     writer.take()
-    const copyPart = (partOpCode: number) => {
+    const copyOperation = (partOpCode: number) => {
       if (createRequests.has(partOpCode)) {
         const createdPath = reader.string()
-        writer.string(stripChroot(this.#prefix, createdPath) ?? createdPath)
+        writer.string(stripChroot(this.#chrootPrefix, createdPath) ?? createdPath)
       }
       copySkipped(reader, writer, () => {
         reader.pos += countFixedResponseBytes(partOpCode)
       })
     }
-    if (opCode === opCodes.multi) copyMulti(reader, writer, copyPart)
-    else copyPart(opCode)
+    if (opCode === opCodes.multi) copyMulti(reader, writer, copyOperation)
+    else copyOperation(opCode)
     return new JuteReader(writer.take())
   }
 }

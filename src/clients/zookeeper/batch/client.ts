@@ -31,7 +31,7 @@ import { AdaptiveRequestWindow } from './window.ts'
 
 export interface BatchClientOptions {
   /** The servers to try, in order. */
-  readonly dial: readonly ZookeeperEndpoint[]
+  readonly endpoints: readonly ZookeeperEndpoint[]
   /** The session timeout, which also limits how long the server may stay silent. */
   readonly timeoutMs: number
   /** The credentials for the digest scheme, as `user:password`. */
@@ -44,7 +44,7 @@ export interface BatchClientOptions {
  * Receives a response. If `error` is 0, `bodyReader` holds it, and is valid only during the call. `zxid` is the state from
  * which the server answered.
  */
-export type BatchReplyHandler = (error: number, bodyReader: JuteReader, zxid: bigint) => void
+export type BatchReplyHandler = (errorCode: number, bodyReader: JuteReader, zxid: bigint) => void
 
 /** Receives a watch event, in its place among the responses. `eventType` is a Watcher.Event.EventType. */
 type WatchEventHandler = (eventType: number, path: ByteString) => void
@@ -52,8 +52,8 @@ type WatchEventHandler = (eventType: number, path: ByteString) => void
 interface PendingRequest {
   readonly xid: number
   readonly type: number
-  readonly sentAt: number
-  readonly reply: BatchReplyHandler
+  readonly sentAtMs: number
+  readonly onReply: BatchReplyHandler
 }
 
 const nothing = new JuteReader(Buffer.alloc(0))
@@ -65,50 +65,50 @@ const flushThresholdBytes = 64 * 1024
  * @throws NoZookeeperServerError, ZookeeperRefusedError
  */
 export async function openBatchClient(options: BatchClientOptions): Promise<BatchClient> {
-  const { dial: servers, timeoutMs, auth } = options
+  const { endpoints: servers, timeoutMs, auth } = options
   const failureMessages: string[] = []
-  let refusal: ZookeeperRefusedError | undefined
+  let firstRefusalError: ZookeeperRefusedError | undefined
   for (const server of servers) {
     const attemptStartMs = performance.now()
     let client: BatchClient | undefined
     try {
       client = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
       const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
-      await withTimeLimit(timeoutMs / 3, client.opened, timeoutError)
+      await withTimeLimit(timeoutMs / 3, client.sessionOpened, timeoutError)
       client.enterChroot(options.chroot)
       return client
     } catch (error) {
       client?.drop(errorMessage(error))
       logFailedConnectionAttempt(server, 'opening a batch', attemptStartMs, error)
-      refusal ??= findRefusal(error)
+      firstRefusalError ??= findRefusal(error)
       failureMessages.push(`${server.name}: ${errorMessage(error)}`)
     }
   }
-  throw refusal ?? new NoZookeeperServerError(`No ZooKeeper server answered (${failureMessages.join('; ')})`)
+  throw firstRefusalError ?? new NoZookeeperServerError(`No ZooKeeper server answered (${failureMessages.join('; ')})`)
 }
 
 export class BatchClient {
   readonly to: string
-  readonly window = new AdaptiveRequestWindow()
+  readonly requestWindow = new AdaptiveRequestWindow()
   /** Resolves once the session is open and authenticated. Callers should use `openBatchClient`. */
-  readonly opened: Promise<void>
+  readonly sessionOpened: Promise<void>
   #onData: () => void = () => {}
-  #whenDropped: (error: Error) => void = () => {}
-  readonly #connection: Duplex
+  #onDropped: (error: Error) => void = () => {}
+  readonly #socket: Duplex
   readonly #writer = new FrameWriter()
   readonly #pendingRequests: (PendingRequest | undefined)[] = []
-  readonly #ticker: NodeJS.Timeout
-  readonly #opening = Promise.withResolvers<void>()
-  readonly #auth: boolean
-  #answerCount = 0
+  readonly #keepaliveTimer: NodeJS.Timeout
+  readonly #openResolvers = Promise.withResolvers<void>()
+  readonly #usesDigestAuth: boolean
+  #answeredCount = 0
   #xid = 0
-  readonly #frames = new FrameSplitter()
+  readonly #frameSplitter = new FrameSplitter()
   #hasSession = false
-  #timeoutMs: number
+  #sessionTimeoutMs: number
   #heardAt = performance.now()
-  #sentAt = performance.now()
-  #willSend = false
-  readonly #openedAt = performance.now()
+  #lastSentMs = performance.now()
+  #isSendScheduled = false
+  readonly #openedAtMs = performance.now()
   #isClosing = false
   /** The last transaction that the server had applied at its most recent response. */
   zxid = 0n
@@ -120,21 +120,21 @@ export class BatchClient {
   onWatchEvent: WatchEventHandler | undefined
 
   constructor(socket: Duplex, serverName: string, timeoutMs: number, digestCredentials: Secret | undefined) {
-    this.#connection = socket
+    this.#socket = socket
     this.to = serverName
-    this.#timeoutMs = timeoutMs
-    this.#auth = digestCredentials !== undefined
-    this.opened = this.#opening.promise
-    this.opened.catch(() => {}) // Avoids an unhandled rejection if `openBatchClient` has stopped waiting.
+    this.#sessionTimeoutMs = timeoutMs
+    this.#usesDigestAuth = digestCredentials !== undefined
+    this.sessionOpened = this.#openResolvers.promise
+    this.sessionOpened.catch(() => {}) // Avoids an unhandled rejection if `openBatchClient` has stopped waiting.
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('error', error => {
-      if (findRefusal(error)) this.#opening.reject(error)
+      if (findRefusal(error)) this.#openResolvers.reject(error)
       this.drop(errorMessage(error))
     })
     socket.on('end', () => this.drop('closed by the server'))
     socket.on('close', () => this.drop('closed'))
-    this.#ticker = setInterval(() => this.#look(), Math.max(50, timeoutMs / 12))
-    this.#ticker.unref()
+    this.#keepaliveTimer = setInterval(() => this.#look(), Math.max(50, timeoutMs / 12))
+    this.#keepaliveTimer.unref()
     this.#writer.begin().int(0).long(0n).int(timeoutMs).long(0n).buffer(Buffer.alloc(16)).boolean(false).end()
     if (digestCredentials) {
       this.#writer
@@ -156,33 +156,33 @@ export class BatchClient {
   }
 
   /** How many more requests can be sent now. */
-  get room(): number {
-    return this.window.size - this.outstanding
+  get freeRequestSlots(): number {
+    return this.requestWindow.requestLimit - this.unansweredCount
   }
 
-  get outstanding(): number {
-    return this.#pendingRequests.length - this.#answerCount
+  get unansweredCount(): number {
+    return this.#pendingRequests.length - this.#answeredCount
   }
 
   /** Queues a request. `reply` is called exactly once, with `connectionLoss` if the connection was lost. */
-  ask(type: number, writeBody: (writer: FrameWriter) => void, reply: BatchReplyHandler): void {
+  ask(opCode: number, writeBody: (writer: FrameWriter) => void, onReply: BatchReplyHandler): void {
     if (this.why !== undefined) {
-      reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
+      onReply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
       return
     }
-    const translatedBody = this.#translator?.encodeRequest(type, writeBody)
+    const translatedBody = this.#translator?.encodeRequest(opCode, writeBody)
     this.#xid = (this.#xid % 0x7fff_ffff) + 1
-    this.#pendingRequests.push({ xid: this.#xid, type, sentAt: performance.now(), reply })
-    this.#writer.begin().int(this.#xid).int(type)
+    this.#pendingRequests.push({ xid: this.#xid, type: opCode, sentAtMs: performance.now(), onReply })
+    this.#writer.begin().int(this.#xid).int(opCode)
     if (translatedBody) this.#writer.raw(translatedBody)
     else writeBody(this.#writer)
     this.#writer.end()
-    if (this.#writer.waiting >= flushThresholdBytes) this.send()
-    if (this.#willSend || this.#writer.waiting === 0) return
-    this.#willSend = true
+    if (this.#writer.pendingByteCount >= flushThresholdBytes) this.send()
+    if (this.#isSendScheduled || this.#writer.pendingByteCount === 0) return
+    this.#isSendScheduled = true
     // One write costs as much as ten requests, so all requests of one event loop turn are sent together.
     setImmediate(() => {
-      this.#willSend = false
+      this.#isSendScheduled = false
       this.send()
     })
   }
@@ -196,8 +196,8 @@ export class BatchClient {
   /** Sends a request and returns a copy of the response body. @throws ZooKeeperError */
   call(opCode: number, requestLabel: string, writeBody: (writer: FrameWriter) => void): Promise<JuteReader> {
     return new Promise((resolve, reject) => {
-      this.ask(opCode, writeBody, (error, reader) => {
-        if (error !== 0) return reject(toZookeeperError(error, requestLabel, this.why ?? ''))
+      this.ask(opCode, writeBody, (errorCode, reader) => {
+        if (errorCode !== 0) return reject(toZookeeperError(errorCode, requestLabel, this.why ?? ''))
         resolve(new JuteReader(Buffer.from(reader.bytes.subarray(reader.pos, reader.end))))
       })
     })
@@ -209,9 +209,9 @@ export class BatchClient {
   }
 
   send(): void {
-    if (this.#writer.waiting === 0 || this.why !== undefined) return
-    this.#sentAt = performance.now()
-    this.#connection.write(this.#writer.take())
+    if (this.#writer.pendingByteCount === 0 || this.why !== undefined) return
+    this.#lastSentMs = performance.now()
+    this.#socket.write(this.#writer.take())
   }
 
   async close(): Promise<void> {
@@ -220,7 +220,7 @@ export class BatchClient {
       const buildTimeoutError = () => new OperationError('no answer to the end of the session')
       const closeRequest = this.call(opCodes.closeSession, 'close', () => {})
       // If the server does not answer, the session will expire anyway.
-      await withTimeLimit(this.#timeoutMs / 6, closeRequest, buildTimeoutError).catch(() => {})
+      await withTimeLimit(this.#sessionTimeoutMs / 6, closeRequest, buildTimeoutError).catch(() => {})
     }
     this.drop('closed here')
   }
@@ -231,22 +231,22 @@ export class BatchClient {
     this.why = dropReason
     const outcome = this.#isClosing ? 'closed' : formatConnectionLoss(dropReason)
     if (this.#hasSession)
-      logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAt, outcome)
-    clearInterval(this.#ticker)
-    this.#connection.destroy()
-    this.#opening.reject(new ZookeeperConnectionLostError(`the connection was lost (${dropReason})`, false))
-    for (const pendingRequest of this.#pendingRequests.slice(this.#answerCount))
-      pendingRequest?.reply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
-    this.#whenDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${dropReason})`, true))
+      logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAtMs, outcome)
+    clearInterval(this.#keepaliveTimer)
+    this.#socket.destroy()
+    this.#openResolvers.reject(new ZookeeperConnectionLostError(`the connection was lost (${dropReason})`, false))
+    for (const pendingRequest of this.#pendingRequests.slice(this.#answeredCount))
+      pendingRequest?.onReply(zookeeperErrorCodes.connectionLoss, nothing, 0n)
+    this.#onDropped(new ZookeeperConnectionLostError(`the connection to ${this.to} was lost (${dropReason})`, true))
   }
 
   #receive(chunk: Buffer): void {
     if (this.why !== undefined) return
-    const now = performance.now()
-    this.#heardAt = now
+    const nowMs = performance.now()
+    this.#heardAt = nowMs
     try {
-      for (const responseFrame of this.#frames.push(chunk)) {
-        if (this.#hasSession) this.#answer(responseFrame, now)
+      for (const responseFrame of this.#frameSplitter.push(chunk)) {
+        if (this.#hasSession) this.#answer(responseFrame, nowMs)
         else this.#grant(responseFrame)
         if (this.why !== undefined) return
       }
@@ -260,13 +260,13 @@ export class BatchClient {
   async pumpRequests(queueMoreRequests: () => void, completion: Promise<void>): Promise<void> {
     // If the last reply's handler throws, no other request is left to report the dropped connection.
     const connectionLoss = Promise.withResolvers<never>()
-    this.#whenDropped = connectionLoss.reject
+    this.#onDropped = connectionLoss.reject
     this.#onData = queueMoreRequests
     try {
       queueMoreRequests()
       await Promise.race([completion, connectionLoss.promise])
     } finally {
-      this.#whenDropped = () => {}
+      this.#onDropped = () => {}
       this.#onData = () => {}
     }
   }
@@ -276,13 +276,13 @@ export class BatchClient {
       throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
     const grantedTimeoutMs = handshakeFrame.readInt32BE(8)
     if (grantedTimeoutMs <= 0) throw new ZookeeperProtocolError('it granted no session')
-    this.#timeoutMs = grantedTimeoutMs
+    this.#sessionTimeoutMs = grantedTimeoutMs
     this.#hasSession = true
-    if (!this.#auth) this.#opening.resolve()
+    if (!this.#usesDigestAuth) this.#openResolvers.resolve()
   }
 
   /** Handles one response. The frame starts with its length, xid, zxid and error code. */
-  #answer(responseFrame: Buffer, now: number): void {
+  #answer(responseFrame: Buffer, nowMs: number): void {
     const xid = responseFrame.readInt32BE(4)
     const zxid = responseFrame.readBigInt64BE(8)
     const error = responseFrame.readInt32BE(16)
@@ -294,23 +294,23 @@ export class BatchClient {
     if (zxid > 0n) this.zxid = zxid
     if (xid === reservedXids.auth) {
       if (error !== 0) {
-        this.#opening.reject(digestRefusedError())
+        this.#openResolvers.reject(digestRefusedError())
         this.drop('authentication failed')
-      } else this.#opening.resolve()
+      } else this.#openResolvers.resolve()
       return
     }
-    const pendingRequest = this.#pendingRequests[this.#answerCount]
+    const pendingRequest = this.#pendingRequests[this.#answeredCount]
     if (pendingRequest?.xid !== xid)
       throw new ZookeeperProtocolError(`an answer to request ${xid}, wanted ${pendingRequest?.xid ?? 'none'}`)
     const reader = new JuteReader(responseFrame, 20)
     const body = error === 0 && this.#translator ? this.#translator.decodeResponse(pendingRequest.type, reader) : reader
-    this.#pendingRequests[this.#answerCount++] = undefined
-    if (this.#answerCount > 4096 && this.#answerCount * 2 > this.#pendingRequests.length) {
-      this.#pendingRequests.splice(0, this.#answerCount)
-      this.#answerCount = 0
+    this.#pendingRequests[this.#answeredCount++] = undefined
+    if (this.#answeredCount > 4096 && this.#answeredCount * 2 > this.#pendingRequests.length) {
+      this.#pendingRequests.splice(0, this.#answeredCount)
+      this.#answeredCount = 0
     }
-    this.window.answered(now - pendingRequest.sentAt, now)
-    pendingRequest.reply(error, body, zxid)
+    this.requestWindow.answered(nowMs - pendingRequest.sentAtMs, nowMs)
+    pendingRequest.onReply(error, body, zxid)
   }
 
   /** Handles a WatcherEvent: its type, the state of the session, and the path. */
@@ -323,11 +323,11 @@ export class BatchClient {
 
   /** Keeps a quiet connection alive, and drops a silent one. */
   #look(): void {
-    const now = performance.now()
-    const oldestRequest = this.#pendingRequests[this.#answerCount]
-    if (oldestRequest && now - Math.max(this.#heardAt, oldestRequest.sentAt) > (this.#timeoutMs * 2) / 3) {
-      this.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
-    } else if (now - this.#sentAt > this.#timeoutMs / 3) {
+    const nowMs = performance.now()
+    const oldestRequest = this.#pendingRequests[this.#answeredCount]
+    if (oldestRequest && nowMs - Math.max(this.#heardAt, oldestRequest.sentAtMs) > (this.#sessionTimeoutMs * 2) / 3) {
+      this.drop(`silent for ${Math.round(nowMs - this.#heardAt)} ms`)
+    } else if (nowMs - this.#lastSentMs > this.#sessionTimeoutMs / 3) {
       this.#writer.begin().int(reservedXids.ping).int(opCodes.ping).end()
       this.send()
     }

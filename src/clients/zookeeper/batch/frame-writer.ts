@@ -5,56 +5,56 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 const firstBytes = 64 * 1024
 
 export class FrameWriter {
-  #bytes = Buffer.allocUnsafe(firstBytes)
+  #buffer = Buffer.allocUnsafe(firstBytes)
   #offset = 0
-  #began = 0
+  #frameStartOffset = 0
 
-  get waiting(): number {
+  get pendingByteCount(): number {
     return this.#offset
   }
 
   begin(): this {
-    this.#began = this.#offset
+    this.#frameStartOffset = this.#offset
     return this.int(0)
   }
 
   end(): void {
-    this.#bytes.writeInt32BE(this.#offset - this.#began - 4, this.#began)
+    this.#buffer.writeInt32BE(this.#offset - this.#frameStartOffset - 4, this.#frameStartOffset)
   }
 
   /** Returns what was written, and starts again with new memory. */
   take(): Buffer {
-    const writtenBytes = this.#bytes.subarray(0, this.#offset)
-    const unusedBuffer = this.#bytes.subarray(this.#offset)
-    this.#bytes = unusedBuffer.length < 4096 ? Buffer.allocUnsafe(firstBytes) : unusedBuffer
+    const writtenBytes = this.#buffer.subarray(0, this.#offset)
+    const unusedBuffer = this.#buffer.subarray(this.#offset)
+    this.#buffer = unusedBuffer.length < 4096 ? Buffer.allocUnsafe(firstBytes) : unusedBuffer
     this.#offset = 0
     return writtenBytes
   }
 
   int(int32: number): this {
     this.#reserve(4)
-    this.#bytes.writeInt32BE(int32, this.#offset)
+    this.#buffer.writeInt32BE(int32, this.#offset)
     this.#offset += 4
     return this
   }
 
   long(int64: bigint): this {
     this.#reserve(8)
-    this.#bytes.writeBigInt64BE(BigInt.asIntN(64, int64), this.#offset)
+    this.#buffer.writeBigInt64BE(BigInt.asIntN(64, int64), this.#offset)
     this.#offset += 8
     return this
   }
 
   boolean(flag: boolean): this {
     this.#reserve(1)
-    this.#bytes[this.#offset++] = flag ? 1 : 0
+    this.#buffer[this.#offset++] = flag ? 1 : 0
     return this
   }
 
   string(byteString: ByteString): this {
     this.#reserve(4 + byteString.length)
-    this.#bytes.writeInt32BE(byteString.length, this.#offset)
-    this.#bytes.write(byteString, this.#offset + 4, 'latin1')
+    this.#buffer.writeInt32BE(byteString.length, this.#offset)
+    this.#buffer.write(byteString, this.#offset + 4, 'latin1')
     this.#offset += 4 + byteString.length
     return this
   }
@@ -68,15 +68,15 @@ export class FrameWriter {
   /** Writes bytes that are already encoded. */
   raw(encodedBytes: Uint8Array): this {
     this.#reserve(encodedBytes.length)
-    this.#bytes.set(encodedBytes, this.#offset)
+    this.#buffer.set(encodedBytes, this.#offset)
     this.#offset += encodedBytes.length
     return this
   }
 
   #reserve(extraBytes: number): void {
-    if (this.#offset + extraBytes <= this.#bytes.length) return
-    const largerBuffer = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#offset + extraBytes, firstBytes))
-    this.#bytes.copy(largerBuffer, 0, 0, this.#offset)
-    this.#bytes = largerBuffer
+    if (this.#offset + extraBytes <= this.#buffer.length) return
+    const largerBuffer = Buffer.allocUnsafe(Math.max(this.#buffer.length * 2, this.#offset + extraBytes, firstBytes))
+    this.#buffer.copy(largerBuffer, 0, 0, this.#offset)
+    this.#buffer = largerBuffer
   }
 }

@@ -36,8 +36,8 @@ export function readZnodesAtOnce<T>(
   onAnswer: () => T,
 ): Promise<MultiReadResult<T>> {
   const { promise, resolve, reject } = Promise.withResolvers<MultiReadResult<T>>()
-  client.ask(opCodes.multiRead, encodeRequest(paths), (error, bodyReader, zxid) => {
-    if (error !== 0) return reject(toZookeeperError(error, `read of ${paths.length} znodes`, client.why ?? ''))
+  client.ask(opCodes.multiRead, encodeRequest(paths), (errorCode, bodyReader, zxid) => {
+    if (errorCode !== 0) return reject(toZookeeperError(errorCode, `read of ${paths.length} znodes`, client.why ?? ''))
     try {
       resolve({ zxid, znodes: paths.map(path => readPart(bodyReader, path)), atAnswer: onAnswer() })
     } catch (error) {
@@ -70,8 +70,8 @@ const toFailedRead = (path: ByteString, error: number): ReadZnode => ({ path, er
 function readPart(reader: JuteReader, path: ByteString): ReadZnode {
   const opCode = reader.int()
   const isEnd = reader.boolean()
-  const error = reader.int()
-  if (!isEnd && opCode === opCodes.error && error !== 0) return toFailedRead(path, reader.int())
+  const errorCode = reader.int()
+  if (!isEnd && opCode === opCodes.error && errorCode !== 0) return toFailedRead(path, reader.int())
   const data = opCode === opCodes.getData ? reader.buffer() : undefined
   if (isEnd || data === undefined || reader.left < statBytes)
     throw new ZookeeperProtocolError(`the answer to a multiRead lacks ${path}`)

@@ -47,14 +47,14 @@ export function writeAcl(writer: FrameWriter, acl: readonly Acl[]): FrameWriter 
  */
 export function findFirstFailedOpInMulti(
   reader: JuteReader,
-): { readonly index: number; readonly code: number } | undefined {
-  for (let index = 0; ; index++) {
+): { readonly opIndex: number; readonly errorCode: number } | undefined {
+  for (let opIndex = 0; ; opIndex++) {
     const opCode = reader.int()
     const isLast = reader.boolean()
     const error = reader.int()
     if (isLast || opCode !== -1) return undefined
     const errorCode = reader.int()
-    if (errorCode !== 0 && errorCode !== runtimeInconsistency) return { index, code: errorCode || error }
+    if (errorCode !== 0 && errorCode !== runtimeInconsistency) return { opIndex, errorCode: errorCode || error }
   }
 }
 

@@ -12,7 +12,7 @@ const maxDataBytes = 128 * 1024
 
 export class ZnodeReadQueue {
   readonly #client: BatchClient
-  #reads: QueuedRead[] = []
+  #queuedReads: QueuedRead[] = []
   #requestBytes = 0
   #dataBytes = 0
 
@@ -22,7 +22,7 @@ export class ZnodeReadQueue {
 
   /** The number of znodes that were not asked for yet. */
   get size(): number {
-    return this.#reads.length
+    return this.#queuedReads.length
   }
 
   /** `dataSize` is the size that the znode's data had when it was last seen. */
@@ -30,15 +30,15 @@ export class ZnodeReadQueue {
     const requestSize = requestBytesPerZnode + this.#client.chroot.length + path.length
     const hasRoom = this.#requestBytes + requestSize <= maxRequestBytes && this.#dataBytes + dataSize <= maxDataBytes
     if (!hasRoom || this.size === maxZnodes) this.flush()
-    this.#reads.push({ path, onRead })
+    this.#queuedReads.push({ path, onRead })
     this.#requestBytes += requestSize
     this.#dataBytes += dataSize
   }
 
   flush(): void {
-    const queuedReads = this.#reads
+    const queuedReads = this.#queuedReads
     if (queuedReads.length === 0) return
-    this.#reads = []
+    this.#queuedReads = []
     this.#requestBytes = 0
     this.#dataBytes = 0
     sendMultiRead(this.#client, queuedReads)

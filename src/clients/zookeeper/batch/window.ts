@@ -10,19 +10,19 @@ const minSize = 64
 const maxQueueingMs = 60
 
 export class AdaptiveRequestWindow {
-  size = maxSize / 2
-  #quickest = Number.POSITIVE_INFINITY
-  #halvedAt = Number.NEGATIVE_INFINITY
+  requestLimit = maxSize / 2
+  #minLatencyMs = Number.POSITIVE_INFINITY
+  #lastHalvedMs = Number.NEGATIVE_INFINITY
 
   /** Adjusts the window after a response. Both arguments are in milliseconds. */
-  answered(latencyMs: number, now: number): void {
-    if (latencyMs < this.#quickest) this.#quickest = latencyMs
-    if (latencyMs > this.#quickest * 4 + maxQueueingMs) {
+  answered(latencyMs: number, nowMs: number): void {
+    if (latencyMs < this.#minLatencyMs) this.#minLatencyMs = latencyMs
+    if (latencyMs > this.#minLatencyMs * 4 + maxQueueingMs) {
       // Halve the window at most once per round trip: the requests now being answered were sent before the last
       // halving.
-      if (now - this.#halvedAt < latencyMs) return
-      this.#halvedAt = now
-      this.size = Math.max(minSize, this.size >> 1)
-    } else if (this.size < maxSize) this.size++
+      if (nowMs - this.#lastHalvedMs < latencyMs) return
+      this.#lastHalvedMs = nowMs
+      this.requestLimit = Math.max(minSize, this.requestLimit >> 1)
+    } else if (this.requestLimit < maxSize) this.requestLimit++
   }
 }

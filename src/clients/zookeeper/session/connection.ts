@@ -27,7 +27,7 @@ import {
 import { type SocketClientOptions, ZookeeperSocketClient } from './socket-client.ts'
 
 export type SessionState =
-  | { readonly kind: 'connected'; readonly to: string }
+  | { readonly kind: 'connected'; readonly serverName: string }
   /** No server can be reached; the session may still exist. We keep trying. */
   | { readonly kind: 'suspended' }
   /** A server reported that the session has expired. This state is final. */
@@ -36,7 +36,7 @@ export type SessionState =
 
 export interface SessionOptions extends SocketClientOptions {
   /** The servers to try, in order. */
-  readonly dial: readonly ZookeeperEndpoint[]
+  readonly endpoints: readonly ZookeeperEndpoint[]
   /** The credentials for the digest scheme, as `user:password`. */
   readonly auth?: Secret
   readonly clock: SessionClock
@@ -63,56 +63,56 @@ const handshakeFraction = 1 / 6
 const reconnectDelayMs = 100
 
 export class SessionConnection {
-  readonly lines: ZookeeperSocketClient
+  readonly socketClient: ZookeeperSocketClient
   readonly clock: SessionClock
-  readonly #candidates: ServerRotation
-  readonly #listeners = new Set<(state: SessionState) => void>()
+  readonly #serverRotation: ServerRotation
+  readonly #stateListeners = new Set<(state: SessionState) => void>()
   readonly #pendingRequests = new Set<PendingRequest>()
   readonly #ticker: NodeJS.Timeout
   readonly #triesEachServerOnce: boolean
   #state: SessionState = { kind: 'suspended' }
-  #proof: SessionLease
+  #lease: SessionLease
   #timeoutMs: number
-  #heardAt: number
-  #chunksHeard = 0
+  #lastReceivedMs: number
+  #receivedChunkCount = 0
   #sentAt: number
-  #isSearching = false
+  #isSeekingServer = false
   #isClosing = false
-  #connectedAt = 0
-  #requests = 0
+  #connectedAtMs = 0
+  #requestCount = 0
   /** The handshake in progress, with a callback that ends it. */
-  #handshake:
+  #pendingHandshake:
     | {
         readonly server: ZookeeperEndpoint
         readonly sentAt: number
-        readonly finish: (handshakeError: Error | undefined) => void
+        readonly endHandshake: (handshakeError: Error | undefined) => void
       }
     | undefined
-  #to: ZookeeperEndpoint | undefined
+  #lastServer: ZookeeperEndpoint | undefined
   #end: ZooKeeperError | undefined
   readonly #changeListeners = new Set<() => void>()
 
   constructor(options: SessionOptions) {
-    const now = options.clock.monotonic()
+    const nowMs = options.clock.monotonic()
     this.clock = options.clock
     this.#timeoutMs = options.timeoutMs
     this.#triesEachServerOnce = options.triesEachServerOnce === true
-    this.#candidates = new ServerRotation(options.dial)
-    this.#proof = renewLeaseOnHandshake(undefined, now)
-    this.#heardAt = now
-    this.#sentAt = now
-    this.lines = new ZookeeperSocketClient(options, {
-      granted: grantedTimeoutMs => this.#granted(grantedTimeoutMs),
-      expired: () => this.end({ kind: 'expired' }, new SessionExpiredError('The ZooKeeper session has expired')),
-      authFailed: () => this.end({ kind: 'closed' }, digestRefusedError()),
-      heard: () => {
-        this.#heardAt = this.clock.monotonic()
-        this.#chunksHeard += 1
+    this.#serverRotation = new ServerRotation(options.endpoints)
+    this.#lease = renewLeaseOnHandshake(undefined, nowMs)
+    this.#lastReceivedMs = nowMs
+    this.#sentAt = nowMs
+    this.socketClient = new ZookeeperSocketClient(options, {
+      onGranted: grantedTimeoutMs => this.#granted(grantedTimeoutMs),
+      onExpired: () => this.end({ kind: 'expired' }, new SessionExpiredError('The ZooKeeper session has expired')),
+      onAuthFailed: () => this.end({ kind: 'closed' }, digestRefusedError()),
+      onDataReceived: () => {
+        this.#lastReceivedMs = this.clock.monotonic()
+        this.#receivedChunkCount += 1
         this.#wake()
       },
-      gone: (lossReason, refusal) => this.#gone(lossReason, refusal),
+      onDisconnected: (lossReason, refusedError) => this.#gone(lossReason, refusedError),
     })
-    if (options.auth) this.lines.client.addAuthInfo('digest', Buffer.from(options.auth.reveal()))
+    if (options.auth) this.socketClient.client.addAuthInfo('digest', Buffer.from(options.auth.reveal()))
     this.#ticker = setInterval(() => this.#look(), Math.min(1000, Math.max(20, options.timeoutMs / 30)))
     this.#ticker.unref()
     void this.#search()
@@ -127,14 +127,14 @@ export class SessionConnection {
   }
 
   /** The time after which the servers may have expired the session. Only committed changes extend it. */
-  get aliveUntil(): number {
-    return getLeaseExpiry(this.#proof, this.#timeoutMs)
+  get leaseExpiryMs(): number {
+    return getLeaseExpiry(this.#lease, this.#timeoutMs)
   }
 
   /** Subscribes to state changes, and returns a function that unsubscribes. */
   listen(stateListener: (state: SessionState) => void): () => void {
-    this.#listeners.add(stateListener)
-    return () => void this.#listeners.delete(stateListener)
+    this.#stateListeners.add(stateListener)
+    return () => void this.#stateListeners.delete(stateListener)
   }
 
   /**
@@ -149,13 +149,13 @@ export class SessionConnection {
 
   #noServerError(): NoZookeeperServerError {
     return new NoZookeeperServerError(
-      `No ZooKeeper server answered (${this.#candidates.failureSummary || 'none tried'})`,
+      `No ZooKeeper server answered (${this.#serverRotation.failureSummary || 'none tried'})`,
     )
   }
 
   /** Waits for a connection and sends the request. @throws ZookeeperConnectionLostError, which says whether the request was sent */
   async ask<T>(request: SessionRequest<T>, timeLimitMs: number): Promise<T> {
-    const { label, commits } = request
+    const { label, isWrite } = request
     const deadlineMs = this.clock.monotonic() + timeLimitMs
     try {
       await this.connected(timeLimitMs)
@@ -173,21 +173,21 @@ export class SessionConnection {
       sentAt,
       fail: failure => {
         onSettled()
-        const error = this.#end ?? toZookeeperError(failure.code, label, this.lines.why)
+        const error = this.#end ?? toZookeeperError(failure.code, label, this.socketClient.closeReason)
         reject(error)
         // The server closes the session after this answer.
         if (error instanceof ZookeeperRefusedError) this.end({ kind: 'closed' }, error)
       },
     }
     this.#pendingRequests.add(pendingRequest)
-    this.#requests += 1
+    this.#requestCount += 1
     this.#sentAt = sentAt
     try {
-      request.send(this.lines.client, {
+      request.send(this.socketClient.client, {
         done: responseValue => {
           onSettled()
           const answeredAt = this.clock.monotonic()
-          this.#proof = renewLeaseOnResponse(this.#proof, { sentAt, answeredAt, isCommitted: commits }, this.#timeoutMs)
+          this.#lease = renewLeaseOnResponse(this.#lease, { sentAt, answeredAt, isCommitted: isWrite }, this.#timeoutMs)
           resolve(responseValue)
         },
         failed: pendingRequest.fail,
@@ -208,10 +208,10 @@ export class SessionConnection {
     const deadlineMs = this.clock.monotonic() + timeLimitMs
     await this.#until(() => this.#pendingRequests.size === 0 || this.#state.kind !== 'connected', timeLimitMs)
     if (this.#state.kind !== 'connected' || this.#pendingRequests.size > 0) return
-    const chunkCountBefore = this.#chunksHeard
+    const chunkCountBefore = this.#receivedChunkCount
     this.#isClosing = true
-    this.lines.client.close()
-    const isCloseFinished = () => this.#chunksHeard > chunkCountBefore || this.#state.kind !== 'connected'
+    this.socketClient.client.close()
+    const isCloseFinished = () => this.#receivedChunkCount > chunkCountBefore || this.#state.kind !== 'connected'
     await this.#until(isCloseFinished, deadlineMs - this.clock.monotonic())
   }
 
@@ -221,15 +221,15 @@ export class SessionConnection {
     this.#end = endError
     this.#logDisconnect(finalState.kind)
     clearInterval(this.#ticker)
-    this.lines.drop(endError.message)
-    this.#handshake?.finish(endError)
+    this.socketClient.drop(endError.message)
+    this.#pendingHandshake?.endHandshake(endError)
     this.#setState(finalState)
   }
 
   #setState(newState: SessionState): void {
     this.#state = newState
     this.#wake()
-    for (const stateListener of this.#listeners) stateListener(newState)
+    for (const stateListener of this.#stateListeners) stateListener(newState)
   }
 
   #wake(): void {
@@ -248,11 +248,11 @@ export class SessionConnection {
   }
 
   async #search(): Promise<void> {
-    if (this.#isSearching) return
-    this.#isSearching = true
-    let refusal: ZookeeperRefusedError | undefined
+    if (this.#isSeekingServer) return
+    this.#isSeekingServer = true
+    let firstRefusalError: ZookeeperRefusedError | undefined
     while (!this.#end && this.#state.kind !== 'connected') {
-      const server = this.#candidates.first
+      const server = this.#serverRotation.first
       const attemptStartMs = performance.now()
       const connectError = await this.#try(server).catch((error: unknown) => error)
       if (connectError === undefined) {
@@ -260,16 +260,16 @@ export class SessionConnection {
         continue
       }
       // Log only new reasons, because servers that are down are retried ten times a second.
-      const isNews = this.#candidates.putLast(server, errorMessage(connectError))
+      const isNews = this.#serverRotation.putLast(server, errorMessage(connectError))
       if (isNews && !this.#end) logFailedConnectionAttempt(server, 'opening a session', attemptStartMs, connectError)
-      if (connectError instanceof ZookeeperRefusedError) refusal ??= connectError
-      if (!this.#candidates.exhausted) continue
+      if (connectError instanceof ZookeeperRefusedError) firstRefusalError ??= connectError
+      if (!this.#serverRotation.haveAllFailed) continue
       // An open session goes on trying: the servers that let it in may come back.
-      if (!this.#to && (refusal || this.#triesEachServerOnce))
-        this.end({ kind: 'closed' }, refusal ?? this.#noServerError())
+      if (!this.#lastServer && (firstRefusalError || this.#triesEachServerOnce))
+        this.end({ kind: 'closed' }, firstRefusalError ?? this.#noServerError())
       await this.#until(() => false, reconnectDelayMs)
     }
-    this.#isSearching = false
+    this.#isSeekingServer = false
   }
 
   /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
@@ -282,59 +282,59 @@ export class SessionConnection {
       return new OperationError('closed here')
     }
     const { promise, resolve } = Promise.withResolvers<Error | undefined>()
-    const sentAt = this.clock.monotonic()
-    this.#handshake = { server, sentAt, finish: resolve }
-    this.lines.attach(socket)
+    const sentAtMs = this.clock.monotonic()
+    this.#pendingHandshake = { server, sentAt: sentAtMs, endHandshake: resolve }
+    this.socketClient.attach(socket)
     const timeoutError = () => new OperationError(`no answer to the handshake within ${Math.round(timeLimitMs)} ms`)
     try {
-      return await withTimeLimit(deadlineMs - sentAt, promise, timeoutError)
+      return await withTimeLimit(deadlineMs - sentAtMs, promise, timeoutError)
     } catch (error) {
-      this.lines.drop(errorMessage(error))
+      this.socketClient.drop(errorMessage(error))
       throw error
     } finally {
-      this.#handshake = undefined
+      this.#pendingHandshake = undefined
     }
   }
 
   #granted(grantedTimeoutMs: number): void {
-    const handshake = this.#handshake
+    const handshake = this.#pendingHandshake
     if (!handshake) return
     this.#timeoutMs = grantedTimeoutMs
-    this.#proof = renewLeaseOnHandshake(this.#proof, handshake.sentAt)
+    this.#lease = renewLeaseOnHandshake(this.#lease, handshake.sentAt)
     this.#sentAt = this.clock.monotonic()
-    this.#to = handshake.server
-    this.#connectedAt = performance.now()
-    this.#requests = 0
-    this.#candidates.granted()
-    this.#setState({ kind: 'connected', to: handshake.server.name })
-    handshake.finish(undefined)
+    this.#lastServer = handshake.server
+    this.#connectedAtMs = performance.now()
+    this.#requestCount = 0
+    this.#serverRotation.granted()
+    this.#setState({ kind: 'connected', serverName: handshake.server.name })
+    handshake.endHandshake(undefined)
   }
 
-  #gone(lossReason: string, refusal: ZookeeperRefusedError | undefined): void {
+  #gone(lossReason: string, refusedError: ZookeeperRefusedError | undefined): void {
     for (const request of [...this.#pendingRequests]) request.fail({ code: zookeeperErrorCodes.connectionLoss })
-    this.#handshake?.finish(refusal ?? new OperationError(lossReason))
+    this.#pendingHandshake?.endHandshake(refusedError ?? new OperationError(lossReason))
     if (this.#end || this.#state.kind !== 'connected') return
     this.#logDisconnect(this.#isClosing ? 'closed' : formatConnectionLoss(lossReason))
-    if (this.#to) this.#candidates.putLast(this.#to, lossReason)
+    if (this.#lastServer) this.#serverRotation.putLast(this.#lastServer, lossReason)
     this.#setState({ kind: 'suspended' })
     void this.#search()
   }
 
   #logDisconnect(outcomeText: string): void {
     if (this.#state.kind !== 'connected') return
-    const purpose = `session with ${this.#requests} requests`
-    logOperation({ kind: 'zk', node: this.#state.to, purpose }, this.#connectedAt, outcomeText)
+    const sessionLabel = `session with ${this.#requestCount} requests`
+    logOperation({ kind: 'zk', node: this.#state.serverName, purpose: sessionLabel }, this.#connectedAtMs, outcomeText)
   }
 
   /** Pings a quiet connection, and drops a dead one. */
   #look(): void {
     if (this.#state.kind !== 'connected') return
-    const now = this.clock.monotonic()
+    const nowMs = this.clock.monotonic()
     const [oldestRequest] = this.#pendingRequests
-    const silenceMs = now - Math.max(this.#heardAt, oldestRequest?.sentAt ?? now)
+    const silenceMs = nowMs - Math.max(this.#lastReceivedMs, oldestRequest?.sentAt ?? nowMs)
     if (oldestRequest && silenceMs > this.#timeoutMs * silenceFraction) {
-      this.lines.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
-    } else if (!oldestRequest && now - this.#sentAt > this.#timeoutMs * pingAfterFraction) {
+      this.socketClient.drop(`silent for ${Math.round(nowMs - this.#lastReceivedMs)} ms`)
+    } else if (!oldestRequest && nowMs - this.#sentAt > this.#timeoutMs * pingAfterFraction) {
       // Ignore the result: `gone` reports a lost connection, and nobody waits for the ping itself.
       this.ask(pingRequest, this.#timeoutMs).catch(() => {})
     }

@@ -12,11 +12,11 @@ export interface SaslCredentials {
 const maxChallengeBytes = 2048
 
 /** Parses `key=value` and `key="value"`, separated by commas. Of a repeated key, the first counts. */
-export function parseDirectives(message: Buffer): ReadonlyMap<string, string> {
-  const text = message.subarray(0, maxChallengeBytes).toString('latin1')
-  const matches = [...text.matchAll(/[\s,]*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]*))/gy)]
+export function parseDirectives(saslMessage: Buffer): ReadonlyMap<string, string> {
+  const messageText = saslMessage.subarray(0, maxChallengeBytes).toString('latin1')
+  const directiveMatches = [...messageText.matchAll(/[\s,]*([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s",]*))/gy)]
   return new Map(
-    matches
+    directiveMatches
       .map(([, directiveName = '', quotedValue, plainValue = '']): [string, string] => [
         directiveName.toLowerCase(),
         quotedValue?.replaceAll(/\\(.)/g, '$1') ?? plainValue,

@@ -55,10 +55,10 @@ export class NoZookeeperServerError extends ZooKeeperError {}
 
 /** The connection was lost. If `sent` is false, the request had no effect. Otherwise its outcome is unknown. */
 export class ZookeeperConnectionLostError extends ZooKeeperError {
-  readonly sent: boolean
+  readonly wasRequestSent: boolean
   constructor(message: string, wasSent: boolean, cause?: unknown) {
     super(message, cause)
-    this.sent = wasSent
+    this.wasRequestSent = wasSent
   }
 }
 

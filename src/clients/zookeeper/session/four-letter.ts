@@ -51,21 +51,21 @@ export const sendMntrCommand = async (socket: Duplex, timeoutMs: number): Promis
  */
 async function sendFourLetterWord(socket: Duplex, word: 'srvr' | 'mntr', timeoutMs: number): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
-  const chunks: Buffer[] = []
-  let length = 0
+  const responseChunks: Buffer[] = []
+  let byteCount = 0
   socket.on('data', (chunk: Buffer) => {
-    chunks.push(chunk)
-    length += chunk.length
-    if (length > maxResponseBytes)
+    responseChunks.push(chunk)
+    byteCount += chunk.length
+    if (byteCount > maxResponseBytes)
       reject(new OperationError(`${word}: the answer is longer than ${maxResponseBytes} bytes`))
   })
-  const onEnd = () => resolve(Buffer.concat(chunks).toString('utf8'))
+  const onEnd = () => resolve(Buffer.concat(responseChunks).toString('utf8'))
   socket.on('end', onEnd)
   socket.on('close', onEnd)
   socket.on('error', reject)
   socket.write(word)
   try {
-    const late = () => new OperationError(`${word}: no whole answer within ${timeoutMs} ms (${length} bytes came)`)
+    const late = () => new OperationError(`${word}: no whole answer within ${timeoutMs} ms (${byteCount} bytes came)`)
     return checkResponse(word, await withTimeLimit(timeoutMs, promise, late))
   } finally {
     socket.destroy()
@@ -94,20 +94,20 @@ export const parseMntr = (text: string): MntrCounters =>
  * Parses ZooKeeper's response to `srvr`.
  * @throws Error if the answer is not from ZooKeeper
  */
-export function parseSrvr(text: string): ZookeeperServerState {
-  const readField = (fieldName: string) => new RegExp(`^${fieldName}:(.*)$`, 'mi').exec(text)?.[1]?.trim()
+export function parseSrvr(srvrResponse: string): ZookeeperServerState {
+  const readField = (fieldName: string) => new RegExp(`^${fieldName}:(.*)$`, 'mi').exec(srvrResponse)?.[1]?.trim()
   const buildMissingError = (fieldName: string) =>
-    new OperationError(`srvr: no ${fieldName} in the answer, which begins ${JSON.stringify(text.slice(0, 80))}`)
+    new OperationError(`srvr: no ${fieldName} in the answer, which begins ${JSON.stringify(srvrResponse.slice(0, 80))}`)
   const zxidText = readField('Zxid')
   if (zxidText === undefined || !/^(0x[0-9a-f]+|-1)$/i.test(zxidText)) throw buildMissingError('zxid')
-  const mode = modes.find(knownMode => knownMode === readField('Mode'))
-  if (mode === undefined) throw buildMissingError('mode')
-  const znodes = Number(readField('Node count'))
+  const serverMode = modes.find(knownMode => knownMode === readField('Mode'))
+  if (serverMode === undefined) throw buildMissingError('mode')
+  const znodeCount = Number(readField('Node count'))
   // Keep only the numbers of the version: Debian's 3.8.0 answers `3.8.0-${mvngit.commit.id}, built on …`.
   return {
-    mode,
+    mode: serverMode,
     zxid: BigInt(zxidText),
     version: /^\d+\.\d+\.\d+/.exec(readField('Zookeeper version') ?? '')?.[0],
-    ...(znodes >= 0 && { znodes }),
+    ...(znodeCount >= 0 && { znodes: znodeCount }),
   }
 }

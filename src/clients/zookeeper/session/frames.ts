@@ -14,24 +14,24 @@ export class ZookeeperProtocolError extends OperationError {
 /** Splits a byte stream into frames, each including its length prefix. @throws ZookeeperProtocolError for an impossible length */
 export class FrameSplitter {
   #chunks: Buffer[] = []
-  #length = 0
+  #byteCount = 0
 
   push(chunk: Buffer): Buffer[] {
     this.#chunks.push(chunk)
-    this.#length += chunk.length
+    this.#byteCount += chunk.length
     const frames: Buffer[] = []
-    for (let wanted = this.#wanted(); wanted !== undefined && this.#length >= wanted; wanted = this.#wanted()) {
+    for (let length = this.#wanted(); length !== undefined && this.#byteCount >= length; length = this.#wanted()) {
       const joinedBytes = this.#joined()
-      frames.push(joinedBytes.subarray(0, wanted))
-      this.#chunks = [joinedBytes.subarray(wanted)]
-      this.#length -= wanted
+      frames.push(joinedBytes.subarray(0, length))
+      this.#chunks = [joinedBytes.subarray(length)]
+      this.#byteCount -= length
     }
     return frames
   }
 
   /** Length of the next frame, once it is known. */
   #wanted(): number | undefined {
-    if (this.#length < 4) return undefined
+    if (this.#byteCount < 4) return undefined
     const firstChunk = this.#chunks[0]
     const leadingBytes = firstChunk !== undefined && firstChunk.length >= 4 ? firstChunk : this.#joined()
     const payloadLength = leadingBytes.readInt32BE(0)
@@ -47,7 +47,7 @@ export class FrameSplitter {
   #joined(): Buffer {
     const [firstChunk] = this.#chunks
     if (this.#chunks.length === 1 && firstChunk !== undefined) return firstChunk
-    const joinedBytes = Buffer.concat(this.#chunks, this.#length)
+    const joinedBytes = Buffer.concat(this.#chunks, this.#byteCount)
     this.#chunks = [joinedBytes]
     return joinedBytes
   }

@@ -31,8 +31,8 @@ const reportFraction = 1 / 10
 const driftFraction = 1 / 20
 
 /** Returns the lease after a successful handshake that was sent at `sentAt`. */
-export function renewLeaseOnHandshake(lease: SessionLease | undefined, sentAt: number): SessionLease {
-  return { heardSince: Math.max(lease?.heardSince ?? sentAt, sentAt), reportedRequest: undefined, fresh: undefined }
+export function renewLeaseOnHandshake(lease: SessionLease | undefined, sentAtMs: number): SessionLease {
+  return { heardSince: Math.max(lease?.heardSince ?? sentAtMs, sentAtMs), reportedRequest: undefined, fresh: undefined }
 }
 
 /** Returns the lease after a response. `isCommitted` is true if the request was a change and succeeded. */

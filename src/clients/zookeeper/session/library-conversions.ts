@@ -11,7 +11,7 @@ export interface ZnodeStat {
 /** CreateMode flags of the protocol. */
 const modes = { persistent: 0, ephemeral: 1 } as const
 export type CreateMode = keyof typeof modes
-export const getCreateModeFlag = (mode: CreateMode): number => modes[mode]
+export const getCreateModeFlag = (createMode: CreateMode): number => modes[createMode]
 
 export const anyVersion = -1
 
@@ -22,27 +22,27 @@ export type MultiOp =
   | { readonly remove: string; readonly version: number }
   | { readonly check: string; readonly version: number }
 
-export function getMultiOpPath(change: MultiOp): string {
-  if ('create' in change) return change.create
-  if ('set' in change) return change.set
-  return 'remove' in change ? change.remove : change.check
+export function getMultiOpPath(multiOp: MultiOp): string {
+  if ('create' in multiOp) return multiOp.create
+  if ('set' in multiOp) return multiOp.set
+  return 'remove' in multiOp ? multiOp.remove : multiOp.check
 }
 
 export const worldAnyoneAcl = ACL.OPEN_ACL_UNSAFE
 
 /** Converts a change to the library's format. The type numbers are from apache/zookeeper `ZooDefs.OpCode`. */
-export function toNodeZookeeperClientOp(change: MultiOp): Op {
-  if ('create' in change)
+export function toNodeZookeeperClientOp(multiOp: MultiOp): Op {
+  if ('create' in multiOp)
     return {
       type: 1,
-      path: change.create,
-      data: change.data,
+      path: multiOp.create,
+      data: multiOp.data,
       acls: worldAnyoneAcl,
-      mode: getCreateModeFlag(change.mode),
+      mode: getCreateModeFlag(multiOp.mode),
     }
-  if ('set' in change) return { type: 5, path: change.set, data: change.data, version: change.version }
-  if ('remove' in change) return { type: 2, path: change.remove, version: change.version }
-  return { type: 13, path: change.check, version: change.version }
+  if ('set' in multiOp) return { type: 5, path: multiOp.set, data: multiOp.data, version: multiOp.version }
+  if ('remove' in multiOp) return { type: 2, path: multiOp.remove, version: multiOp.version }
+  return { type: 13, path: multiOp.check, version: multiOp.version }
 }
 
 export function toZnodeStat({ version, czxid, ephemeralOwner }: ClientStat): ZnodeStat {

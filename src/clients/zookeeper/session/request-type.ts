@@ -2,7 +2,7 @@
 import type { Client } from 'node-zookeeper-client'
 
 export interface RequestCallback<T> {
-  done(value: T): void
+  done(responseValue: T): void
   failed(error: { readonly code: number }): void
 }
 
@@ -10,13 +10,13 @@ export interface SessionRequest<T> {
   /** A description for messages, such as `create /a`. */
   readonly label: string
   /** Whether an answer means that a quorum has committed a change. */
-  readonly commits: boolean
+  readonly isWrite: boolean
   send(client: Client, callback: RequestCallback<T>): void
 }
 
 /** A cheap read that keeps the session alive. */
 export const pingRequest: SessionRequest<void> = {
   label: 'ask /',
-  commits: false,
+  isWrite: false,
   send: (client, callback) => client.exists('/', error => (error ? callback.failed(error) : callback.done())),
 }

@@ -13,11 +13,11 @@ import { FrameSplitter, isHandshakeResponse } from './frames.ts'
 const saslOpCode = 102
 const uri = 'zookeeper/zk-sasl-md5'
 
-function encodeRequest(xid: number, token: Buffer): Buffer {
+function encodeRequest(xid: number, saslToken: Buffer): Buffer {
   const header = Buffer.alloc(16)
-  for (const [index, headerField] of [12 + token.length, xid, saslOpCode, token.length].entries())
+  for (const [index, headerField] of [12 + saslToken.length, xid, saslOpCode, saslToken.length].entries())
     header.writeInt32BE(headerField, index * 4)
-  return Buffer.concat([header, token])
+  return Buffer.concat([header, saslToken])
 }
 
 /** Returns the token of a response, or undefined for an error. The frame has a length, xid, zxid, error and token. */
@@ -30,21 +30,21 @@ const decodeToken = (frame: Buffer): Buffer | undefined =>
  */
 function* logIn(credentials: SaslCredentials): Generator<Buffer, void, Buffer> {
   const challenge = decodeToken(yield encodeRequest(1, Buffer.alloc(0)))
-  const answer =
+  const digestAnswer =
     challenge && answerDigestChallenge(challenge, credentials, { uri, cnonce: randomBytes(24).toString('hex') })
-  if (!answer)
+  if (!digestAnswer)
     throw new AuthFailedError(
       'ZooKeeper offers no SASL login with DIGEST-MD5: it has no SASL users, is in FIPS mode, or uses Kerberos, which dcosctl does not support',
       'from 3.9.6 on, DIGEST-MD5 needs fips-mode=false in zoo.cfg; otherwise remove zookeeper.sasl from the cluster file',
     )
-  const proof = decodeToken(yield encodeRequest(2, answer.response))
+  const serverProofToken = decodeToken(yield encodeRequest(2, digestAnswer.response))
   // With allowSaslFailedClients, a failed login gets an empty token and no error.
-  if (!proof?.length)
+  if (!serverProofToken?.length)
     throw new AuthFailedError(
       `ZooKeeper did not accept the SASL user ${credentials.user} with this password`,
       "compare zookeeper.sasl in the cluster file with the Server section of the servers' JAAS file",
     )
-  if (parseDirectives(proof).get('rspauth') !== answer.rspauth)
+  if (parseDirectives(serverProofToken).get('rspauth') !== digestAnswer.rspauth)
     throw new AuthFailedError(
       'The server accepted the SASL login, but does not know the password itself',
       'make sure that this port belongs to your ZooKeeper',
@@ -61,11 +61,11 @@ const closeRequest = Buffer.from('0000000800000002fffffff5', 'hex')
  */
 export async function isDigestMd5Offered(socket: Duplex, timeoutMs: number): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<void>()
-  const splitter = new FrameSplitter()
+  const frameSplitter = new FrameSplitter()
   const receivedFrames: Buffer[] = []
   socket.on('data', (chunk: Buffer) => {
     try {
-      for (const frame of splitter.push(chunk)) {
+      for (const frame of frameSplitter.push(chunk)) {
         const request = [encodeRequest(1, Buffer.alloc(0)), closeRequest][receivedFrames.push(Buffer.from(frame)) - 1]
         if (request) socket.write(request)
         else resolve()

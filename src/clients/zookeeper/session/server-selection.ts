@@ -13,37 +13,37 @@ export interface ZookeeperEndpoint {
 
 /** The servers in the order to try, and why each failed last. */
 export class ServerRotation {
-  #order: readonly ZookeeperEndpoint[]
+  #servers: readonly ZookeeperEndpoint[]
   readonly #failures = new Map<string, string>()
-  #triedSinceGrant = 0
+  #failureCount = 0
 
   constructor(servers: readonly ZookeeperEndpoint[]) {
     if (servers.length === 0) throw new RangeError('A ZooKeeper session needs at least one server to dial.')
-    this.#order = servers
+    this.#servers = servers
   }
 
   get first(): ZookeeperEndpoint {
-    const [firstServer] = this.#order
+    const [firstServer] = this.#servers
     if (!firstServer) throw new RangeError('no servers')
     return firstServer
   }
 
   /** Moves a server that failed or fell silent to the end. Returns true if the reason is new. */
   putLast(failedServer: ZookeeperEndpoint, failureReason: string): boolean {
-    const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(failedServer.name) !== failureReason
-    this.#order = [...this.#order.filter(listedServer => listedServer !== failedServer), failedServer]
+    const isNews = this.#failureCount < this.#servers.length || this.#failures.get(failedServer.name) !== failureReason
+    this.#servers = [...this.#servers.filter(listedServer => listedServer !== failedServer), failedServer]
     this.#failures.set(failedServer.name, failureReason)
-    this.#triedSinceGrant += 1
+    this.#failureCount += 1
     return isNews
   }
 
   granted(): void {
-    this.#triedSinceGrant = 0
+    this.#failureCount = 0
   }
 
   /** True if all servers have just failed, so the caller should pause. */
-  get exhausted(): boolean {
-    return this.#triedSinceGrant > 0 && this.#triedSinceGrant % this.#order.length === 0
+  get haveAllFailed(): boolean {
+    return this.#failureCount > 0 && this.#failureCount % this.#servers.length === 0
   }
 
   /** Each server's last failure, for error messages. */
@@ -68,14 +68,14 @@ export async function dialServer(server: ZookeeperEndpoint, timeoutMs: number): 
 export const logFailedConnectionAttempt = (
   { name }: ZookeeperEndpoint,
   purpose: string,
-  startedAt: number,
+  startMs: number,
   error: unknown,
 ): void =>
   logOperation(
     { kind: 'zk', node: name, purpose },
-    startedAt,
+    startMs,
     error instanceof OperationError ? `failed: ${error.message.split(':')[0]}` : formatErrorForLog(error),
   )
 
 /** Formats a lost connection for the debug log. Text after a colon is cut, because it may quote a response. */
-export const formatConnectionLoss = (reason: string): string => `lost: ${reason.split(':')[0]}`
+export const formatConnectionLoss = (lossReason: string): string => `lost: ${lossReason.split(':')[0]}`

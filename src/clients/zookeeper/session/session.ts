@@ -54,10 +54,10 @@ const into =
     error ? callback.failed(error) : callback.done(responseValue)
 
 const commit =
-  (changes: readonly MultiOp[]): SessionRequest<void>['send'] =>
+  (multiOps: readonly MultiOp[]): SessionRequest<void>['send'] =>
   (client, callback) => {
     const transaction = client.transaction()
-    transaction.ops.push(...changes.map(toNodeZookeeperClientOp))
+    transaction.ops.push(...multiOps.map(toNodeZookeeperClientOp))
     transaction.commit(error => (error ? callback.failed(error) : callback.done()))
   }
 
@@ -84,7 +84,7 @@ export class ZookeeperSession {
 
   /** The time after which the servers may have expired the session. Only committed changes extend it. */
   get aliveUntil(): number {
-    return this.#connection.aliveUntil
+    return this.#connection.leaseExpiryMs
   }
 
   /** The session id as 16 hex digits, like `Stat.ephemeralOwner`. */
@@ -97,7 +97,7 @@ export class ZookeeperSession {
    * 0600.
    */
   get credentials(): SessionCredentials {
-    return this.#connection.lines.credentials
+    return this.#connection.socketClient.credentials
   }
 
   /** Subscribes to state changes, and returns a function that unsubscribes. */
@@ -146,9 +146,9 @@ export class ZookeeperSession {
   }
 
   /** Applies all changes atomically. @throws the error of the first change that failed */
-  multi(changes: readonly MultiOp[], timeoutMs?: number, requestLabel?: string): Promise<void> {
-    const defaultLabel = `multi (${changes.map(change => `${Object.keys(change)[0]} ${getMultiOpPath(change)}`).join(', ')})`
-    return this.#change(requestLabel ?? defaultLabel, commit(changes), timeoutMs)
+  multi(multiOps: readonly MultiOp[], timeoutMs?: number, requestLabel?: string): Promise<void> {
+    const defaultLabel = `multi (${multiOps.map(multiOp => `${Object.keys(multiOp)[0]} ${getMultiOpPath(multiOp)}`).join(', ')})`
+    return this.#change(requestLabel ?? defaultLabel, commit(multiOps), timeoutMs)
   }
 
   /**
@@ -185,12 +185,12 @@ export class ZookeeperSession {
   }
 
   /** Sends a read, and retries it on the next connection within the same time limit. */
-  async #read<T>(label: string, send: SessionRequest<T>['send']): Promise<T> {
+  async #read<T>(requestLabel: string, send: SessionRequest<T>['send']): Promise<T> {
     const { clock } = this.#connection
-    const deadlineMs = clock.monotonic() + this.#patience
+    const deadlineMs = clock.monotonic() + this.#requestTimeoutMs
     for (;;) {
       try {
-        return await this.#connection.ask({ label, commits: false, send }, deadlineMs - clock.monotonic())
+        return await this.#connection.ask({ label: requestLabel, isWrite: false, send }, deadlineMs - clock.monotonic())
       } catch (error) {
         if (
           !(error instanceof ZookeeperConnectionLostError) ||
@@ -202,11 +202,11 @@ export class ZookeeperSession {
     }
   }
 
-  #change<T>(label: string, send: SessionRequest<T>['send'], timeoutMs = this.#patience): Promise<T> {
-    return this.#connection.ask({ label, commits: true, send }, timeoutMs)
+  #change<T>(requestLabel: string, send: SessionRequest<T>['send'], timeoutMs = this.#requestTimeoutMs): Promise<T> {
+    return this.#connection.ask({ label: requestLabel, isWrite: true, send }, timeoutMs)
   }
 
-  get #patience(): number {
+  get #requestTimeoutMs(): number {
     return (this.timeoutMs * 2) / 3
   }
 }

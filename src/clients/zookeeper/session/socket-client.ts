@@ -33,12 +33,12 @@ export interface SocketClientOptions {
 }
 
 export interface SocketClientEvents {
-  granted(grantedTimeoutMs: number): void
-  expired(): void
-  authFailed(): void
-  heard(): void
+  onGranted(grantedTimeoutMs: number): void
+  onExpired(): void
+  onAuthFailed(): void
+  onDataReceived(): void
   /** Called after the connection was destroyed and every request on it has failed. */
-  gone(lossReason: string, refusal: ZookeeperRefusedError | undefined): void
+  onDisconnected(lossReason: string, refusedError: ZookeeperRefusedError | undefined): void
 }
 
 // The library throws for the codes that ZooKeeper has added since 3.3. `toZookeeperError` has the words.
@@ -50,11 +50,11 @@ const connecting = 1
 export class ZookeeperSocketClient {
   readonly client: Client
   #connection: Duplex | undefined
-  #reason = 'not connected yet'
-  readonly #events: SocketClientEvents
+  #closeReason = 'not connected yet'
+  readonly #eventHandlers: SocketClientEvents
 
   constructor({ timeoutMs, resume, chroot }: SocketClientOptions, eventHandlers: SocketClientEvents) {
-    this.#events = eventHandlers
+    this.#eventHandlers = eventHandlers
     this.client = createClient('dialled-by-us', {
       sessionTimeout: timeoutMs,
       retries: 0,
@@ -68,15 +68,15 @@ export class ZookeeperSocketClient {
     if (chroot) connectionManager.chrootPath = chroot
     if (resume) connectionManager.zxid = Buffer.from(resume.lastZxid, 'hex')
     this.client.on('state', clientState => {
-      if (clientState.code === State.SYNC_CONNECTED.code) eventHandlers.granted(this.client.getSessionTimeout())
-      if (clientState.code === State.EXPIRED.code) eventHandlers.expired()
-      if (clientState.code === State.AUTH_FAILED.code) eventHandlers.authFailed()
+      if (clientState.code === State.SYNC_CONNECTED.code) eventHandlers.onGranted(this.client.getSessionTimeout())
+      if (clientState.code === State.EXPIRED.code) eventHandlers.onExpired()
+      if (clientState.code === State.AUTH_FAILED.code) eventHandlers.onAuthFailed()
     })
   }
 
   /** Why the last connection ended. */
-  get why(): string {
-    return this.#reason
+  get closeReason(): string {
+    return this.#closeReason
   }
 
   get credentials(): SessionCredentials {
@@ -94,7 +94,7 @@ export class ZookeeperSocketClient {
   attach(socket: Duplex): void {
     const connectionManager = this.client.connectionManager
     const frameSplitter = new FrameSplitter()
-    let hasHandshake = false
+    let hasHandshakeResponse = false
     const isCurrentSocket = () => this.#connection === socket
 
     this.#connection = socket
@@ -106,12 +106,12 @@ export class ZookeeperSocketClient {
     }
     socket.on('data', (chunk: Buffer) => {
       if (!isCurrentSocket()) return
-      this.#events.heard()
+      this.#eventHandlers.onDataReceived()
       try {
         for (const frame of frameSplitter.push(chunk)) {
-          if (!hasHandshake && !isHandshakeResponse(frame))
+          if (!hasHandshakeResponse && !isHandshakeResponse(frame))
             throw new ZookeeperProtocolError('it did not answer the handshake as ZooKeeper does')
-          hasHandshake = true
+          hasHandshakeResponse = true
           connectionManager.onSocketData(frame)
           if (!isCurrentSocket()) return
         }
@@ -128,11 +128,11 @@ export class ZookeeperSocketClient {
   }
 
   /** Destroys the connection and fails its requests. None of them is sent again. */
-  drop(dropReason: string, refusal?: ZookeeperRefusedError): void {
+  drop(dropReason: string, refusedError?: ZookeeperRefusedError): void {
     const socket = this.#connection
     if (!socket) return
     this.#connection = undefined
-    this.#reason = dropReason
+    this.#closeReason = dropReason
     socket.destroy()
     const manager = this.client.connectionManager
     const unsent = []
@@ -140,6 +140,6 @@ export class ZookeeperSocketClient {
     manager.onSocketClosed(false)
     for (const { callback } of unsent)
       callback(Object.assign(new Error('never sent'), { code: zookeeperErrorCodes.connectionLoss }))
-    this.#events.gone(dropReason, refusal)
+    this.#eventHandlers.onDisconnected(dropReason, refusedError)
   }
 }

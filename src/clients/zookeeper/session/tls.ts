@@ -28,17 +28,17 @@ export async function startTls(plainSocket: Duplex, { context, hostNames, timeou
   plainSocket.on('error', () => {})
   const { checkServerIdentity, connect } = await import('node:tls')
   if (!plainSocket.readable) throw new TlsHangUpError('the server closed the connection before the TLS handshake')
-  const servername = hostNames.find(name => !isIP(name))
+  const servername = hostNames.find(hostName => !isIP(hostName))
   const tlsSocket = connect({
     socket: plainSocket,
     secureContext: context,
     // Set explicitly, so that NODE_TLS_REJECT_UNAUTHORIZED can't turn it off.
     rejectUnauthorized: true,
     ...(servername !== undefined && { servername }),
-    checkServerIdentity: (_, certificate) =>
-      hostNames.some(name => !checkServerIdentity(name, certificate))
+    checkServerIdentity: (_, serverCertificate) =>
+      hostNames.some(hostName => !checkServerIdentity(hostName, serverCertificate))
         ? undefined
-        : wrongNameError(certificate, hostNames),
+        : wrongNameError(serverCertificate, hostNames),
   })
   const clientCert = tlsSocket.getX509Certificate()
   if (clientCert) tlsSocket.on('error', error => clientCertificateFaults.set(error, findLikelyFault(clientCert)))
@@ -67,7 +67,7 @@ export async function startTls(plainSocket: Duplex, { context, hostNames, timeou
 }
 
 const clientAuthUsage = '1.3.6.1.5.5.7.3.2'
-const formatName = (name: string | undefined): string => (name ?? '').replaceAll('\n', ', ').slice(0, 200)
+const formatName = (certName: string | undefined): string => (certName ?? '').replaceAll('\n', ', ').slice(0, 200)
 
 function findLikelyFault({ subject, issuer, validFromDate, validToDate, keyUsage }: X509Certificate) {
   const name = `the client certificate ${formatName(subject)}`

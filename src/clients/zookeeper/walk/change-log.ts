@@ -8,9 +8,9 @@ const eventTypes = { created: 1, deleted: 2, dataChanged: 3 } as const
 
 /** What happened to one path since the log began. */
 export interface ZnodeChanges {
-  dataChanges: number
+  dataChangeCount: number
   /** The number of children that were created, plus those that were deleted. */
-  childChanges: number
+  childChangeCount: number
   /** True if the path did not exist when the log began. */
   isNew: boolean
   wasDeleted: boolean
@@ -21,45 +21,45 @@ export interface ZnodeChanges {
 export type ChangesByPath = ReadonlyMap<ByteString, Readonly<ZnodeChanges>>
 
 export class ZnodeChangeLog {
-  #changes = new Map<ByteString, ZnodeChanges>()
-  readonly #isCopied: (path: ByteString) => boolean
+  #changesByPath = new Map<ByteString, ZnodeChanges>()
+  readonly #isPathCopied: (path: ByteString) => boolean
 
   constructor(isPathCopied: (path: ByteString) => boolean) {
-    this.#isCopied = isPathCopied
+    this.#isPathCopied = isPathCopied
   }
 
-  get changes(): ChangesByPath {
-    return this.#changes
+  get changesByPath(): ChangesByPath {
+    return this.#changesByPath
   }
 
   /** Returns the changes so far, and begins a new log. */
   take(): ChangesByPath {
-    const changesByPath = this.#changes
-    this.#changes = new Map()
+    const changesByPath = this.#changesByPath
+    this.#changesByPath = new Map()
     return changesByPath
   }
 
   record(eventType: number, path: ByteString): void {
     const isCreateOrDelete = eventType === eventTypes.created || eventType === eventTypes.deleted
     if (isAtOrBelow(path, dcosctlZnodePath)) {
-      if (isCreateOrDelete && path === dcosctlZnodePath) this.#entryOf('/', false).childChanges++
+      if (isCreateOrDelete && path === dcosctlZnodePath) this.#entryOf('/', false).childChangeCount++
       return
     }
     const pathChanges = this.#entryOf(path, eventType === eventTypes.created)
-    if (eventType === eventTypes.dataChanged) pathChanges.dataChanges++
+    if (eventType === eventTypes.dataChanged) pathChanges.dataChangeCount++
     if (!isCreateOrDelete) return
-    if (path !== '/') this.#entryOf(getParentZnodePath(path), false).childChanges++
+    if (path !== '/') this.#entryOf(getParentZnodePath(path), false).childChangeCount++
     pathChanges.isGone = eventType === eventTypes.deleted
     pathChanges.wasDeleted ||= pathChanges.isGone
     // Forget a znode that came and went unseen, or a busy queue would fill the memory.
-    if (pathChanges.isGone && pathChanges.isNew && !this.#isCopied(path)) this.#changes.delete(path)
+    if (pathChanges.isGone && pathChanges.isNew && !this.#isPathCopied(path)) this.#changesByPath.delete(path)
   }
 
   #entryOf(path: ByteString, isNew: boolean): ZnodeChanges {
-    const knownChanges = this.#changes.get(path)
+    const knownChanges = this.#changesByPath.get(path)
     if (knownChanges) return knownChanges
-    const newChanges = { dataChanges: 0, childChanges: 0, isNew, wasDeleted: false, isGone: false }
-    this.#changes.set(path, newChanges)
+    const newChanges = { dataChangeCount: 0, childChangeCount: 0, isNew, wasDeleted: false, isGone: false }
+    this.#changesByPath.set(path, newChanges)
     return newChanges
   }
 }

@@ -16,34 +16,34 @@ export class CompressedLineBuffer {
   readonly #file = new SpillFile()
   readonly #maxHeldBytes: number
   #heldBytes = 0
-  #piece: string[] = []
-  #pieceBytes = 0
-  #count = 0
+  #pendingLines: string[] = []
+  #pendingBytes = 0
+  #lineCount = 0
 
   constructor(maxHeldBytes = defaultMaxHeldBytes) {
     this.#maxHeldBytes = maxHeldBytes
   }
 
-  get count(): number {
-    return this.#count
+  get lineCount(): number {
+    return this.#lineCount
   }
 
   /** Adds a line, and returns its index. */
   add(line: string): number {
-    this.#piece.push(line)
-    this.#pieceBytes += line.length
-    if (this.#pieceBytes >= pieceBytes) this.#flush()
-    return this.#count++
+    this.#pendingLines.push(line)
+    this.#pendingBytes += line.length
+    if (this.#pendingBytes >= pieceBytes) this.#flush()
+    return this.#lineCount++
   }
 
   #flush(): void {
-    if (this.#piece.length === 0) return
-    const compressed = zstdCompressSync(`${this.#piece.join('\n')}\n`, quickly)
+    if (this.#pendingLines.length === 0) return
+    const compressed = zstdCompressSync(`${this.#pendingLines.join('\n')}\n`, quickly)
     const spilled = this.#heldBytes + compressed.length > this.#maxHeldBytes ? this.#file.write(compressed) : undefined
     if (!spilled) this.#heldBytes += compressed.length
     this.#pieces.push(spilled ?? compressed)
-    this.#piece = []
-    this.#pieceBytes = 0
+    this.#pendingLines = []
+    this.#pendingBytes = 0
   }
 
   /** Streams the wanted lines, once. */

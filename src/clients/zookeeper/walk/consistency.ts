@@ -8,8 +8,8 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
  */
 export type CopyConsistency =
   | { readonly claim: 'exact'; readonly zxid: bigint }
-  | { readonly claim: 'except'; readonly zxid: bigint; readonly changed: readonly ByteString[] }
-  | { readonly claim: 'fuzzy'; readonly first: bigint; readonly last: bigint; readonly changed: number }
+  | { readonly claim: 'except'; readonly zxid: bigint; readonly changedPaths: readonly ByteString[] }
+  | { readonly claim: 'fuzzy'; readonly first: bigint; readonly last: bigint; readonly changedPaths: number }
 
 /** Beyond this number, changed znodes are only counted, not listed. */
 const maxListedChangedZnodes = 1000
@@ -32,8 +32,8 @@ export function toCopyConsistency(
 ): CopyConsistency {
   const changedPaths = [...new Set([...unproven, ...orphanPaths])]
   if (changedPaths.length === 0) return { claim: 'exact', zxid }
-  if (changedPaths.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changed: changedPaths }
-  return { claim: 'fuzzy', first: firstZxid, last: lastZxid, changed: changedPaths.length }
+  if (changedPaths.length <= maxListedChangedZnodes) return { claim: 'except', zxid, changedPaths }
+  return { claim: 'fuzzy', first: firstZxid, last: lastZxid, changedPaths: changedPaths.length }
 }
 
 export class ConsistencyTracker {
@@ -41,7 +41,7 @@ export class ConsistencyTracker {
   first = -1n
   last = -1n
   readonly #changedPaths = new Set<ByteString>()
-  #more = 0
+  #unlistedCount = 0
 
   heard(responseZxid: bigint): void {
     if (responseZxid <= this.last) return
@@ -52,7 +52,7 @@ export class ConsistencyTracker {
   /** Records that this znode may have been different at `first`. */
   changed(changedPath: ByteString): void {
     if (this.#changedPaths.size < maxListedChangedZnodes) this.#changedPaths.add(changedPath)
-    else if (!this.#changedPaths.has(changedPath)) this.#more++
+    else if (!this.#changedPaths.has(changedPath)) this.#unlistedCount++
   }
 
   /**
@@ -62,7 +62,7 @@ export class ConsistencyTracker {
   get claim(): CopyConsistency {
     const { first, last } = this
     if (first === last) return { claim: 'exact', zxid: first }
-    if (this.#more === 0) return { claim: 'except', zxid: first, changed: [...this.#changedPaths] }
-    return { claim: 'fuzzy', first, last, changed: this.#changedPaths.size + this.#more }
+    if (this.#unlistedCount === 0) return { claim: 'except', zxid: first, changedPaths: [...this.#changedPaths] }
+    return { claim: 'fuzzy', first, last, changedPaths: this.#changedPaths.size + this.#unlistedCount }
   }
 }

@@ -15,11 +15,11 @@ export async function copyByRereading(client: BatchClient, copy: ZnodeCopy, sign
   let zxid = last
   for (let pass = 1; ; pass++) {
     signal.throwIfAborted()
-    const recheck = await findChangedZnodes(client, copy)
-    const unproven = [...recheck.changed, ...recheck.gone]
+    const recheckResult = await findChangedZnodes(client, copy)
+    const unproven = [...recheckResult.changed, ...recheckResult.gone]
     if (unproven.length === 0 || pass === maxRecheckPasses) return { firstZxid: first, zxid, unproven, unchecked: 0 }
-    for (const gonePath of recheck.gone) copy.remove(gonePath)
-    await copy.read(client, recheck.changed)
+    for (const gonePath of recheckResult.gone) copy.remove(gonePath)
+    await copy.read(client, recheckResult.changed)
     zxid = client.zxid
   }
 }

@@ -65,21 +65,21 @@ export class WatchedCopier {
   readonly #client: BatchClient
   readonly #copy: ZnodeCopy
   readonly #signal: AbortSignal
-  readonly #limits: CutLimits
-  readonly #log: ZnodeChangeLog
+  readonly #cutLimits: CutLimits
+  readonly #changeLog: ZnodeChangeLog
   /** A score for each znode that is likely to change again soon. */
-  readonly #heat = new Map<ByteString, number>()
+  readonly #changeScoreByPath = new Map<ByteString, number>()
   /** Znodes that a cut has missed. They may be deleted and created again all the time, as locks are. */
   readonly #missedPaths = new Set<ByteString>()
   /** Znodes that must be read again, though the log may not have them. */
-  #stale = new Set<ByteString>()
+  #stalePaths = new Set<ByteString>()
 
-  constructor(client: BatchClient, copy: ZnodeCopy, signal: AbortSignal, cutLimits: CutLimits) {
+  constructor(client: BatchClient, znodeCopy: ZnodeCopy, signal: AbortSignal, cutLimits: CutLimits) {
     this.#client = client
-    this.#copy = copy
+    this.#copy = znodeCopy
     this.#signal = signal
-    this.#limits = cutLimits
-    this.#log = new ZnodeChangeLog(path => copy.has(path))
+    this.#cutLimits = cutLimits
+    this.#changeLog = new ZnodeChangeLog(path => znodeCopy.has(path))
   }
 
   /**
@@ -87,7 +87,7 @@ export class WatchedCopier {
    * @throws UnreadableZnodesError, ZookeeperConnectionLostError, ZooKeeperError
    */
   async run(firstZxid: bigint): Promise<CopyResult> {
-    this.#client.onWatchEvent = (eventType, path) => this.#log.record(eventType, path)
+    this.#client.onWatchEvent = (eventType, path) => this.#changeLog.record(eventType, path)
     try {
       await this.#copy.read(this.#client, ['/'], { hasMultiRead: true })
       for (let auditCount = 1; ; auditCount++) {
@@ -98,7 +98,7 @@ export class WatchedCopier {
           return { firstZxid, zxid: cut.zxid, unproven: [...cut.missedPaths, ...suspects], unchecked }
         // This lists their children too, and so fails if one of them is hidden from us.
         await this.#copy.read(this.#client, suspects)
-        for (const path of suspects) this.#stale.add(path)
+        for (const path of suspects) this.#stalePaths.add(path)
       }
     } finally {
       this.#client.onWatchEvent = undefined
@@ -106,16 +106,16 @@ export class WatchedCopier {
   }
 
   async #findCut(): Promise<Cut> {
-    const { minRounds, maxRounds, timeoutMs } = this.#limits
+    const { minRounds, maxRounds, timeoutMs } = this.#cutLimits
     const cutDeadlineMs = performance.now() + timeoutMs
     for (let cutRound = 1; ; cutRound++) {
       await this.#catchUp()
       const cut = await this.#tryCut()
-      this.#stale = new Set(cut.missedPaths)
+      this.#stalePaths = new Set(cut.missedPaths)
       for (const path of cut.missedPaths) {
         if (!this.#copy.has(path) && sequentialName.test(path)) continue
         this.#missedPaths.add(path)
-        this.#warm(path, this.#limits.maxZnodesAtOnce)
+        this.#warm(path, this.#cutLimits.maxZnodesAtOnce)
       }
       const isLastRound = cutRound >= maxRounds || (cutRound >= minRounds && performance.now() > cutDeadlineMs)
       if (cut.missedPaths.size === 0 || isLastRound) return cut
@@ -126,40 +126,40 @@ export class WatchedCopier {
   async #catchUp(): Promise<void> {
     for (let catchUpPass = 1; ; catchUpPass++) {
       this.#signal.throwIfAborted()
-      const changes = this.#log.take()
-      const unread = this.#applyDeletions(changes)
+      const changesByPath = this.#changeLog.take()
+      const unread = this.#applyDeletions(changesByPath)
       await this.#copy.read(this.#client, [...unread], { isShallow: true, onZnode: ({ path }) => unread.delete(path) })
       for (const path of unread) this.#copy.remove(path)
-      if (catchUpPass === maxCatchUpPasses || this.#log.changes.size * 2 >= changes.size) return
+      if (catchUpPass === maxCatchUpPasses || this.#changeLog.changesByPath.size * 2 >= changesByPath.size) return
     }
   }
 
   /** Removes the znodes that are gone, and returns the others that the copy does not have as they are now. */
-  #applyDeletions(changes: ChangesByPath): Set<ByteString> {
-    const unreadPaths = this.#stale
-    this.#stale = new Set()
-    for (const [path, { isGone, dataChanges, childChanges }] of changes) {
+  #applyDeletions(changesByPath: ChangesByPath): Set<ByteString> {
+    const unreadPaths = this.#stalePaths
+    this.#stalePaths = new Set()
+    for (const [path, { isGone, dataChangeCount, childChangeCount }] of changesByPath) {
       if (isGone) {
         this.#copy.remove(path)
-        if (!this.#missedPaths.has(path)) this.#heat.delete(path)
+        if (!this.#missedPaths.has(path)) this.#changeScoreByPath.delete(path)
         unreadPaths.delete(path)
         continue
       }
       unreadPaths.add(path)
-      if (dataChanges + childChanges > 1) this.#warm(path, dataChanges + childChanges)
+      if (dataChangeCount + childChangeCount > 1) this.#warm(path, dataChangeCount + childChangeCount)
     }
     return unreadPaths
   }
 
   #warm(path: ByteString, addedHeat: number): void {
-    this.#heat.set(path, (this.#heat.get(path) ?? 0) + addedHeat)
+    this.#changeScoreByPath.set(path, (this.#changeScoreByPath.get(path) ?? 0) + addedHeat)
   }
 
   /** Reads the busy znodes in one request, whose answer is the cut. Then reads what else had changed before it. */
   async #tryCut(): Promise<Cut> {
     const cutPaths = [dcosctlZnodePath, ...this.#chooseBusyZnodes()]
     // The log is taken at the very answer: the events behind it in the same packet are later than the cut.
-    const pendingRead = readZnodesAtOnce(this.#client, cutPaths, () => this.#log.take())
+    const pendingRead = readZnodesAtOnce(this.#client, cutPaths, () => this.#changeLog.take())
     // multiRead gives no ACLs. These requests leave in the same packet, so a write rarely comes between.
     const pendingAcls = cutPaths.map(path =>
       this.#missedPaths.has(path) ? readAclIfVisible(this.#client, path) : undefined,
@@ -176,7 +176,7 @@ export class WatchedCopier {
       onZnode: ({ path, stat }) => {
         // setACL fires no event, so it could lie between the cut and this answer.
         const isAclOld = readAclVersion(stat) === 0 || hasSameAcl(this.#copy.get(path), stat)
-        if (isAclOld && !this.#log.changes.has(path)) missedPaths.delete(path)
+        if (isAclOld && !this.#changeLog.changesByPath.has(path)) missedPaths.delete(path)
       },
     })
     return { zxid, missedPaths, hasDcosctlZnode: dcosctlZnode?.error !== zookeeperErrorCodes.noNode }
@@ -193,17 +193,17 @@ export class WatchedCopier {
 
   /** Returns as many znodes as one request may read: the hottest first, then those that have just changed. */
   #chooseBusyZnodes(): readonly ByteString[] {
-    const hottestPaths = [...this.#heat].sort(([, a], [, b]) => b - a).map(([path]) => path)
-    for (const path of hottestPaths.splice(this.#limits.maxZnodesAtOnce)) this.#heat.delete(path)
+    const hottestPaths = [...this.#changeScoreByPath].sort(([, a], [, b]) => b - a).map(([path]) => path)
+    for (const path of hottestPaths.splice(this.#cutLimits.maxZnodesAtOnce)) this.#changeScoreByPath.delete(path)
     const chosenPaths: ByteString[] = []
-    let requestRoom = maxRequestBytes
+    let requestBytesLeft = maxRequestBytes
     let responseBytesLeft = maxResponseBytes
-    for (const path of new Set([...hottestPaths, ...this.#log.changes.keys()])) {
-      if (chosenPaths.length === this.#limits.maxZnodesAtOnce || responseBytesLeft <= 0) break
+    for (const path of new Set([...hottestPaths, ...this.#changeLog.changesByPath.keys()])) {
+      if (chosenPaths.length === this.#cutLimits.maxZnodesAtOnce || responseBytesLeft <= 0) break
       const requestBytes = requestBytesPerZnode + this.#client.chroot.length + path.length
-      if (!(this.#copy.has(path) || this.#missedPaths.has(path)) || requestBytes > requestRoom) continue
+      if (!(this.#copy.has(path) || this.#missedPaths.has(path)) || requestBytes > requestBytesLeft) continue
       chosenPaths.push(path)
-      requestRoom -= requestBytes
+      requestBytesLeft -= requestBytes
       responseBytesLeft -= this.#copy.getDataBytes(path)
     }
     return chosenPaths
@@ -211,14 +211,14 @@ export class WatchedCopier {
 
   /** Finds the znodes whose stat the events do not explain: their ACL was set, or they have children hidden from us. */
   async #audit({ missedPaths, hasDcosctlZnode }: Cut) {
-    const { changed, gone, unchecked } = await findChangedZnodes(this.#client, this.#copy, {
-      knownChanges: this.#log.changes,
+    const { changed, gone, uncheckedCount } = await findChangedZnodes(this.#client, this.#copy, {
+      knownChanges: this.#changeLog.changesByPath,
       hasMultiRead: true,
     })
     const parentsOfMissed = new Set([...missedPaths].map(getParentZnodePath))
-    const miscounted = this.#copy.findWrongChildCounts(Number(hasDcosctlZnode))
-    const suspectPaths = new Set([...changed, ...gone, ...miscounted.filter(path => !parentsOfMissed.has(path))])
-    return { suspects: [...suspectPaths].filter(path => !missedPaths.has(path)), unchecked }
+    const miscountedPaths = this.#copy.findWrongChildCounts(Number(hasDcosctlZnode))
+    const suspectPaths = new Set([...changed, ...gone, ...miscountedPaths.filter(path => !parentsOfMissed.has(path))])
+    return { suspects: [...suspectPaths].filter(path => !missedPaths.has(path)), unchecked: uncheckedCount }
   }
 }
 

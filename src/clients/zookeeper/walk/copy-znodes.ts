@@ -24,7 +24,7 @@ export interface ZnodeApiDump extends ZnodeTotals {
 }
 
 /** Runs `work` with a new session, and closes it afterwards. */
-export type WithBatchClient = <T>(work: (client: BatchClient) => Promise<T>) => Promise<T>
+export type WithBatchClient = <T>(useClient: (client: BatchClient) => Promise<T>) => Promise<T>
 
 export interface ZnodeDumpOptions {
   /** False if the server is known to have no recursive watches. By default it is asked. */
@@ -46,21 +46,21 @@ export async function dumpAllZnodesThroughApi(
     const watchStartZxid = mayWatch ? await addRecursiveWatch(client) : undefined
     // An old server hangs up on a request that it does not know.
     if (mayWatch && watchStartZxid === undefined) return undefined
-    const copy = new ZnodeCopy()
+    const znodeCopy = new ZnodeCopy()
     try {
       const result = await (watchStartZxid === undefined
-        ? copyByRereading(client, copy, signal)
-        : new WatchedCopier(client, copy, signal, limits).run(watchStartZxid))
-      if (!copy.has('/'))
+        ? copyByRereading(client, znodeCopy, signal)
+        : new WatchedCopier(client, znodeCopy, signal, limits).run(watchStartZxid))
+      if (!znodeCopy.has('/'))
         throw new OperationError(
           `${znodeKeyToPath(client.chroot)} does not exist on ${client.to}: check the end of the connection string`,
         )
-      const claim = toCopyConsistency(result, copy.removeOrphans(), client.zxid)
-      const { totals, largest } = copy.summarize()
+      const claim = toCopyConsistency(result, znodeCopy.removeOrphans(), client.zxid)
+      const { totals, largest } = znodeCopy.summarize()
       const facts = { claim, method: mayWatch ? 'watch' : 'reread', uncheckedCount: result.unchecked, largest } as const
-      return toDump({ ...facts, ...totals }, client.chroot, copy.takeLines())
+      return toDump({ ...facts, ...totals }, client.chroot, znodeCopy.takeLines())
     } catch (error) {
-      copy.discard()
+      znodeCopy.discard()
       throw error
     }
   })
@@ -69,10 +69,10 @@ export async function dumpAllZnodesThroughApi(
 
 type DumpFacts = Omit<ZnodeApiDump, 'bytes'>
 
-const toDump = (facts: DumpFacts, chroot: ByteString, lineChunks: AsyncIterable<Uint8Array>): ZnodeApiDump => ({
-  ...facts,
+const toDump = (dumpSummary: DumpFacts, chroot: ByteString, lineChunks: AsyncIterable<Uint8Array>): ZnodeApiDump => ({
+  ...dumpSummary,
   async *bytes() {
-    yield Buffer.from(`${formatHeaderLine(facts, chroot)}\n`)
+    yield Buffer.from(`${formatHeaderLine(dumpSummary, chroot)}\n`)
     yield* lineChunks
   },
 })
@@ -88,9 +88,9 @@ const formatHeaderLine = (
     dataBytes,
     ephemerals,
     claim: claim.claim,
-    ...(claim.claim === 'except' ? { changed: claim.changed.map(znodeKeyToPath) } : {}),
+    ...(claim.claim === 'except' ? { changed: claim.changedPaths.map(znodeKeyToPath) } : {}),
     ...(claim.claim === 'fuzzy'
-      ? { first: formatHex(claim.first), last: formatHex(claim.last), changed: claim.changed }
+      ? { first: formatHex(claim.first), last: formatHex(claim.last), changed: claim.changedPaths }
       : {}),
     way: 'api',
     method,

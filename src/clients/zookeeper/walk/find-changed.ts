@@ -15,24 +15,24 @@ export interface ZnodeRecheckResult {
   readonly changed: readonly ByteString[]
   readonly gone: readonly ByteString[]
   /** The number of znodes that could not be checked, because they were deleted as expected. */
-  readonly unchecked: number
+  readonly uncheckedCount: number
   /** The zxid of the last answer. */
   readonly lastZxid: bigint
 }
 
 /** True if the stat differs from the copy's by exactly these changes. */
 export function isStatAsExpected(copiedZnode: CopiedZnode, stat: Buffer, changes?: Readonly<ZnodeChanges>): boolean {
-  const now = apiResponseToZnode({ data: null, acl: [], stat })
-  const { dataChanges = 0, childChanges = 0 } = changes ?? {}
-  const createdChildCount = now.cversion - copiedZnode.cversion
-  const deletedChildCount = createdChildCount - (now.children - copiedZnode.children)
+  const liveZnode = apiResponseToZnode({ data: null, acl: [], stat })
+  const { dataChangeCount = 0, childChangeCount = 0 } = changes ?? {}
+  const createdChildCount = liveZnode.cversion - copiedZnode.cversion
+  const deletedChildCount = createdChildCount - (liveZnode.children - copiedZnode.children)
   return (
-    now.czxid === copiedZnode.czxid &&
-    now.aversion === copiedZnode.aversion &&
-    ((now.version - copiedZnode.version) | 0) === dataChanges &&
-    ((createdChildCount + deletedChildCount) | 0) === childChanges &&
-    (dataChanges > 0 || now.mzxid === copiedZnode.mzxid) &&
-    (childChanges > 0 || now.pzxid === copiedZnode.pzxid)
+    liveZnode.czxid === copiedZnode.czxid &&
+    liveZnode.aversion === copiedZnode.aversion &&
+    ((liveZnode.version - copiedZnode.version) | 0) === dataChangeCount &&
+    ((createdChildCount + deletedChildCount) | 0) === childChangeCount &&
+    (dataChangeCount > 0 || liveZnode.mzxid === copiedZnode.mzxid) &&
+    (childChangeCount > 0 || liveZnode.pzxid === copiedZnode.pzxid)
   )
 }
 
@@ -54,48 +54,48 @@ const maxPendingZnodes = 2000
  */
 export async function findChangedZnodes(
   client: BatchClient,
-  copy: ZnodeCopy,
+  znodeCopy: ZnodeCopy,
   { knownChanges = new Map(), hasMultiRead = false }: RecheckOptions = {},
 ): Promise<ZnodeRecheckResult> {
   await client.sync()
   const changed: ByteString[] = []
-  const gone: ByteString[] = []
-  let unchecked = 0
+  const deletedPaths: ByteString[] = []
+  let uncheckedCount = 0
   let lastZxid = 0n
-  let pendingCount = 0
-  const pathIterator = copy.paths()
+  let pendingZnodeCount = 0
+  const pathIterator = znodeCopy.paths()
   const readQueue = new ZnodeReadQueue(client)
   let hasMorePaths = true
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const compareWithCopy = ({ path, error, stat }: Omit<ReadZnode, 'data'>, responseZxid: bigint) => {
-    pendingCount--
+    pendingZnodeCount--
     if (responseZxid > lastZxid) lastZxid = responseZxid
     const expectedChanges = knownChanges.get(path)
     if (error !== 0 && error !== zookeeperErrorCodes.noNode && error !== zookeeperErrorCodes.noAuth)
       return reject(toZookeeperError(error, `exists ${path} on ${client.to}`, client.why ?? ''))
-    const copiedZnode = copy.get(path)
-    if (expectedChanges?.wasDeleted) unchecked++
-    else if (error === zookeeperErrorCodes.noNode) gone.push(path)
+    const copiedZnode = znodeCopy.get(path)
+    if (expectedChanges?.wasDeleted) uncheckedCount++
+    else if (error === zookeeperErrorCodes.noNode) deletedPaths.push(path)
     else if (error !== 0 || !copiedZnode || !isStatAsExpected(copiedZnode, stat, expectedChanges)) changed.push(path)
   }
   const checkZnode = (path: ByteString) => {
-    pendingCount++
-    const dataSize = copy.getDataBytes(path)
+    pendingZnodeCount++
+    const dataSize = znodeCopy.getDataBytes(path)
     if (hasMultiRead && dataSize <= maxRereadBytes) return readQueue.add(path, dataSize, compareWithCopy)
-    client.askPath(opCodes.exists, path, (error, body, zxid) =>
-      compareWithCopy({ path, error, stat: body.bytes.subarray(body.pos, body.pos + statBytes) }, zxid),
+    client.askPath(opCodes.exists, path, (errorCode, body, zxid) =>
+      compareWithCopy({ path, error: errorCode, stat: body.bytes.subarray(body.pos, body.pos + statBytes) }, zxid),
     )
   }
   const sendMoreRequests = () => {
-    while (hasMorePaths && client.room > 0 && pendingCount < maxPendingZnodes) {
+    while (hasMorePaths && client.freeRequestSlots > 0 && pendingZnodeCount < maxPendingZnodes) {
       const nextPath = pathIterator.next()
       if (nextPath.done) hasMorePaths = false
       else checkZnode(nextPath.value)
     }
     if (!hasMorePaths) readQueue.flush()
     client.send()
-    if (!hasMorePaths && client.outstanding === 0) resolve()
+    if (!hasMorePaths && client.unansweredCount === 0) resolve()
   }
   await client.pumpRequests(sendMoreRequests, promise)
-  return { changed, gone, unchecked, lastZxid }
+  return { changed, gone: deletedPaths, uncheckedCount, lastZxid }
 }

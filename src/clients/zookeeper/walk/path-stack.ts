@@ -5,7 +5,7 @@ import type { ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
 import { ZookeeperProtocolError } from '../session/frames.ts'
 
 interface ChildList {
-  readonly prefix: ByteString
+  readonly parentPathPrefix: ByteString
   readonly bytes: Buffer
   /** Where each name's length field begins, and where the last name ends. */
   readonly offsets: Uint32Array
@@ -16,12 +16,12 @@ const lengthBytes = 4
 
 export class PathStack {
   readonly #entries: (ByteString | ChildList)[]
-  readonly #isWanted: ((path: ByteString) => boolean) | undefined
+  readonly #isChildWanted: ((path: ByteString) => boolean) | undefined
 
   /** `isChildWanted` filters children, but not the paths that are given or pushed. */
   constructor(initialPaths: readonly ByteString[], isChildWanted: ((path: ByteString) => boolean) | undefined) {
     this.#entries = [...initialPaths]
-    this.#isWanted = isChildWanted
+    this.#isChildWanted = isChildWanted
   }
 
   get isEmpty(): boolean {
@@ -41,7 +41,7 @@ export class PathStack {
     const offsets = new Uint32Array(count + 1)
     for (let index = 1; index <= count; index++) offsets[index] = reader.text().end - namesOffset
     const bytes = Buffer.from(reader.bytes.subarray(namesOffset, reader.pos))
-    this.#entries.push({ prefix: parent === '/' ? '/' : `${parent}/`, bytes, offsets, remainingCount: count })
+    this.#entries.push({ parentPathPrefix: parent === '/' ? '/' : `${parent}/`, bytes, offsets, remainingCount: count })
   }
 
   pop(): ByteString | undefined {
@@ -51,8 +51,8 @@ export class PathStack {
       const index = --top.remainingCount
       if (index > 0) this.#entries.push(top)
       const childName = top.bytes.toString('latin1', (top.offsets[index] ?? 0) + lengthBytes, top.offsets[index + 1])
-      const childPath = `${top.prefix}${childName}`
-      if (this.#isWanted?.(childPath) ?? true) return childPath
+      const childPath = `${top.parentPathPrefix}${childName}`
+      if (this.#isChildWanted?.(childPath) ?? true) return childPath
     }
   }
 }

@@ -94,13 +94,13 @@ export async function parseZnodeApiDump(
 }
 
 function parsed<T>(lineSchema: z.ZodType<T>, line: string, lineNumber: number): T {
-  let json: unknown
+  let parsedLine: unknown
   try {
-    json = JSON.parse(line)
+    parsedLine = JSON.parse(line)
   } catch {
     throw new DamagedZnodeDumpError(`line ${lineNumber} is not JSON`)
   }
-  const parseResult = lineSchema.safeParse(json)
+  const parseResult = lineSchema.safeParse(parsedLine)
   if (parseResult.success) return parseResult.data
   throw new DamagedZnodeDumpError(`line ${lineNumber}: ${z.prettifyError(parseResult.error).replaceAll('\n', ' ')}`)
 }
@@ -114,18 +114,18 @@ const maxLineBytes = 128 * 1024 * 1024
  */
 async function* linesOf(byteStream: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   let heldChunks: Uint8Array[] = []
-  let heldBytes = 0
+  let heldByteCount = 0
   for await (const chunk of byteStream) {
     let lineStart = 0
     for (let lineEnd = chunk.indexOf(10); lineEnd >= 0; lineEnd = chunk.indexOf(10, lineStart)) {
       yield Buffer.concat([...heldChunks, chunk.subarray(lineStart, lineEnd)]).toString('utf8')
       heldChunks = []
-      heldBytes = 0
+      heldByteCount = 0
       lineStart = lineEnd + 1
     }
     if (lineStart < chunk.length) heldChunks.push(chunk.subarray(lineStart))
-    heldBytes += chunk.length - lineStart
-    if (heldBytes > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
+    heldByteCount += chunk.length - lineStart
+    if (heldByteCount > maxLineBytes) throw new DamagedZnodeDumpError(`a line is longer than ${maxLineBytes} bytes`)
   }
   if (heldChunks.length > 0) throw new DamagedZnodeDumpError('its last line has no end: it was cut off')
 }

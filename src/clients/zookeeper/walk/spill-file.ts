@@ -15,44 +15,44 @@ export interface SpilledBytes {
 const algorithm = 'aes-256-gcm'
 
 export class SpillFile {
-  readonly #key = randomBytes(32)
-  #descriptor: number | undefined
-  #size = 0
+  readonly #encryptionKey = randomBytes(32)
+  #fileDescriptor: number | undefined
+  #fileSizeBytes = 0
 
   /** Returns undefined if the temporary folder is full or read-only. The caller then keeps the bytes in memory. */
   write(plaintext: Buffer): SpilledBytes | undefined {
     const nonce = randomBytes(12)
-    const cipher = createCipheriv(algorithm, this.#key, nonce)
+    const cipher = createCipheriv(algorithm, this.#encryptionKey, nonce)
     const ciphertext = Buffer.concat([cipher.update(plaintext), cipher.final()])
-    const offset = this.#size
+    const fileOffset = this.#fileSizeBytes
     const length = ciphertext.length
     try {
-      if (writeSync(this.#open(), ciphertext, 0, length, offset) < length) return undefined
+      if (writeSync(this.#open(), ciphertext, 0, length, fileOffset) < length) return undefined
     } catch {
       return undefined
     }
-    this.#size += length
-    return { offset, length, nonce, authTag: cipher.getAuthTag() }
+    this.#fileSizeBytes += length
+    return { offset: fileOffset, length, nonce, authTag: cipher.getAuthTag() }
   }
 
   /** @throws Error if the file does not hold what was written */
   read({ offset, length, nonce, authTag }: SpilledBytes): Buffer {
     const ciphertext = Buffer.allocUnsafe(length)
     readSync(this.#open(), ciphertext, 0, length, offset)
-    const decipher = createDecipheriv(algorithm, this.#key, nonce).setAuthTag(authTag)
+    const decipher = createDecipheriv(algorithm, this.#encryptionKey, nonce).setAuthTag(authTag)
     return Buffer.concat([decipher.update(ciphertext), decipher.final()])
   }
 
   close(): void {
-    if (this.#descriptor !== undefined) closeSync(this.#descriptor)
-    this.#descriptor = undefined
+    if (this.#fileDescriptor !== undefined) closeSync(this.#fileDescriptor)
+    this.#fileDescriptor = undefined
   }
 
   #open(): number {
-    if (this.#descriptor !== undefined) return this.#descriptor
-    const path = join(tmpdir(), `dcosctl-${randomUUID()}`)
-    this.#descriptor = openSync(path, 'wx+', 0o600)
-    unlinkSync(path)
-    return this.#descriptor
+    if (this.#fileDescriptor !== undefined) return this.#fileDescriptor
+    const tempFilePath = join(tmpdir(), `dcosctl-${randomUUID()}`)
+    this.#fileDescriptor = openSync(tempFilePath, 'wx+', 0o600)
+    unlinkSync(tempFilePath)
+    return this.#fileDescriptor
   }
 }

@@ -62,19 +62,19 @@ export async function walkZnodes(
 ): Promise<ZnodeWalkResult> {
   if (!isShallow) await client.sync()
   const bounds = new ConsistencyTracker()
-  const unreadable: ByteString[] = []
+  const unreadablePaths: ByteString[] = []
   const pendingPaths = new PathStack(typeof rootPaths === 'string' ? [rootPaths] : rootPaths, isWanted)
   const readQueue = new ZnodeReadQueue(client)
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
-  const handleError = (operationName: string, path: ByteString, error: number): void => {
-    if (error === zookeeperErrorCodes.noNode) bounds.changed(path)
-    else if (error === zookeeperErrorCodes.noAuth) unreadable.push(path)
-    else if (error === zookeeperErrorCodes.connectionLoss) {
+  const handleError = (operationName: string, path: ByteString, errorCode: number): void => {
+    if (errorCode === zookeeperErrorCodes.noNode) bounds.changed(path)
+    else if (errorCode === zookeeperErrorCodes.noAuth) unreadablePaths.push(path)
+    else if (errorCode === zookeeperErrorCodes.connectionLoss) {
       reject(
         new ZookeeperConnectionLostError(`the connection to ${client.to} was lost at ${path} (${client.why})`, true),
       )
-    } else reject(toZookeeperError(error, `${operationName} ${path}`, client.why ?? ''))
+    } else reject(toZookeeperError(errorCode, `${operationName} ${path}`, client.why ?? ''))
   }
 
   function gotData(path: ByteString, stat: Buffer): void {
@@ -85,17 +85,17 @@ export async function walkZnodes(
   function readInTwoRequests(path: ByteString): void {
     let data: Buffer | null = null
     let stat: Buffer | undefined
-    client.askPath(opCodes.getData, path, (error, bodyReader, responseZxid) => {
+    client.askPath(opCodes.getData, path, (errorCode, bodyReader, responseZxid) => {
       bounds.heard(responseZxid)
-      if (error !== 0) return handleError('get', path, error)
+      if (errorCode !== 0) return handleError('get', path, errorCode)
       data = bodyReader.buffer()
       stat = bodyReader.bytes.subarray(bodyReader.pos, bodyReader.pos + statBytes)
       gotData(path, stat)
     })
-    client.askPath(opCodes.getAcl, path, (error, bodyReader, responseZxid) => {
+    client.askPath(opCodes.getAcl, path, (errorCode, bodyReader, responseZxid) => {
       bounds.heard(responseZxid)
       if (stat === undefined) return // The request for its data already failed.
-      if (error !== 0) return handleError('getAcl', path, error)
+      if (errorCode !== 0) return handleError('getAcl', path, errorCode)
       const acl = readAcl(bodyReader)
       const laterStat = bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)
       if (!haveSameAcl(stat, laterStat)) {
@@ -109,9 +109,9 @@ export async function walkZnodes(
 
   // The ACL comes first, because its stat tells how much data the multiRead will bring.
   function readAclAndQueue(path: ByteString): void {
-    client.askPath(opCodes.getAcl, path, (error, bodyReader, responseZxid) => {
+    client.askPath(opCodes.getAcl, path, (errorCode, bodyReader, responseZxid) => {
       bounds.heard(responseZxid)
-      if (error !== 0) return handleError('getAcl', path, error)
+      if (errorCode !== 0) return handleError('getAcl', path, errorCode)
       const stat = bodyReader.bytes.subarray(bodyReader.end - statBytes, bodyReader.end)
       const acl = readAcl(bodyReader)
       readQueue.add(path, readDataLength(stat), ({ error, data, stat: laterStat }, responseZxid) => {
@@ -132,28 +132,28 @@ export async function walkZnodes(
 
   const buildChildrenHandler =
     (path: ByteString): BatchReplyHandler =>
-    (error, bodyReader, responseZxid) => {
+    (errorCode, bodyReader, responseZxid) => {
       bounds.heard(responseZxid)
-      if (error !== 0) return handleError('children', path, error)
+      if (errorCode !== 0) return handleError('children', path, errorCode)
       pendingPaths.pushChildren(path, bodyReader)
       if (hasZnodeChangedAfterZxid(bodyReader.bytes.subarray(bodyReader.pos, bodyReader.pos + statBytes), bounds.first))
         bounds.changed(path)
     }
 
   const sendMoreRequests = (): void => {
-    if (client.room >= client.window.size / refillDivisor || client.outstanding === 0) {
-      while (client.room >= 2) {
+    if (client.freeRequestSlots >= client.requestWindow.requestLimit / refillDivisor || client.unansweredCount === 0) {
+      while (client.freeRequestSlots >= 2) {
         const nextPath = pendingPaths.pop()
         if (nextPath === undefined) break
         readZnode(nextPath)
       }
       client.send()
     }
-    if (readQueue.size >= client.outstanding) readQueue.flush()
-    if (client.outstanding === 0 && pendingPaths.isEmpty) resolve()
+    if (readQueue.size >= client.unansweredCount) readQueue.flush()
+    if (client.unansweredCount === 0 && pendingPaths.isEmpty) resolve()
   }
   await client.pumpRequests(sendMoreRequests, promise)
-  return { bounds, unreadable }
+  return { bounds, unreadable: unreadablePaths }
 }
 
 /** False if the znode was deleted and created again between the two stats, or got another ACL. */

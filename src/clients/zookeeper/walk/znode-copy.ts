@@ -40,36 +40,36 @@ export type CopiedZnode = Omit<Znode, 'data'>
 const recordBytes = 8
 
 export class ZnodeCopy {
-  readonly #table = new ZnodeTable()
-  readonly #lines = new CompressedLineBuffer()
-  readonly #record = Buffer.alloc(recordBytes)
+  readonly #znodeTable = new ZnodeTable()
+  readonly #jsonLines = new CompressedLineBuffer()
+  readonly #recordBuffer = Buffer.alloc(recordBytes)
 
   has(path: ByteString): boolean {
-    return this.#table.findKey(path) !== 0
+    return this.#znodeTable.findKey(path) !== 0
   }
 
   get(path: ByteString): CopiedZnode | undefined {
-    const handle = this.#table.findKey(path)
-    return handle === 0 ? undefined : this.#table.znode(handle)
+    const handle = this.#znodeTable.findKey(path)
+    return handle === 0 ? undefined : this.#znodeTable.znode(handle)
   }
 
   getDataBytes(path: ByteString): number {
-    const handle = this.#table.findKey(path)
+    const handle = this.#znodeTable.findKey(path)
     return handle === 0 ? 0 : this.#readRecord(handle).dataBytes
   }
 
   *paths(): Generator<ByteString> {
-    for (const handle of this.#table.handles()) yield this.#table.key(handle)
+    for (const handle of this.#znodeTable.handles()) yield this.#znodeTable.key(handle)
   }
 
   put(znode: WalkedZnode): void {
     const { path, data, acl, stat } = znode
-    const table = this.#table
+    const table = this.#znodeTable
     this.remove(path)
-    this.#record.writeUInt32BE(this.#lines.add(formatApiZnodeLine(znode)), 0)
-    this.#record.writeUInt32BE(data?.length ?? 0, 4)
+    this.#recordBuffer.writeUInt32BE(this.#jsonLines.add(formatApiZnodeLine(znode)), 0)
+    this.#recordBuffer.writeUInt32BE(data?.length ?? 0, 4)
     const pathSpan = new ByteSpan(Buffer.from(path, 'latin1'), 0, path.length)
-    const handle = table.add(pathSpan, new ByteSpan(this.#record, 0, recordBytes), acl)
+    const handle = table.add(pathSpan, new ByteSpan(this.#recordBuffer, 0, recordBytes), acl)
     const { bytes, start } = table.stat(handle)
     stat.copy(bytes, start, 0, sharedStatBytes)
     table.setPzxid(handle, readPzxid(stat))
@@ -78,8 +78,8 @@ export class ZnodeCopy {
   }
 
   remove(path: ByteString): void {
-    const handle = this.#table.findKey(path)
-    if (handle !== 0) this.#table.remove(handle)
+    const handle = this.#znodeTable.findKey(path)
+    if (handle !== 0) this.#znodeTable.remove(handle)
   }
 
   /**
@@ -113,14 +113,14 @@ export class ZnodeCopy {
 
   /** Returns the znodes whose stat counts other children than the copy has. The root has `omittedChildCount` more. */
   findWrongChildCounts(omittedChildCount: number): readonly ByteString[] {
-    const table = this.#table
-    const childCounts = new Int32Array(table.handlesEnd)
-    childCounts[table.findKey('/')] = omittedChildCount
+    const table = this.#znodeTable
+    const childCountByHandle = new Int32Array(table.handlesEnd)
+    childCountByHandle[table.findKey('/')] = omittedChildCount
     for (const path of this.paths()) {
       const parentHandle = path === '/' ? 0 : table.findKey(getParentZnodePath(path))
-      childCounts[parentHandle] = (childCounts[parentHandle] ?? 0) + 1
+      childCountByHandle[parentHandle] = (childCountByHandle[parentHandle] ?? 0) + 1
     }
-    const miscountedHandles = table.handles().filter(handle => childCounts[handle] !== table.children(handle))
+    const miscountedHandles = table.handles().filter(handle => childCountByHandle[handle] !== table.children(handle))
     return miscountedHandles.map(handle => table.key(handle)).toArray()
   }
 
@@ -134,36 +134,36 @@ export class ZnodeCopy {
   }
 
   summarize(): { readonly totals: ZnodeTotals; readonly largest: LargestZnode } {
-    const totals = { znodes: this.#table.size, dataBytes: 0, ephemerals: 0 }
-    let largest: LargestZnode = { key: '', bytes: 0 }
-    for (const handle of this.#table.handles()) {
+    const totals = { znodes: this.#znodeTable.size, dataBytes: 0, ephemerals: 0 }
+    let largestZnode: LargestZnode = { key: '', dataBytes: 0 }
+    for (const handle of this.#znodeTable.handles()) {
       const { dataBytes } = this.#readRecord(handle)
       totals.dataBytes += dataBytes
-      if (this.#table.ephemeralOwner(handle) !== 0n) totals.ephemerals++
-      if (dataBytes > largest.bytes) largest = { key: this.#table.key(handle), bytes: dataBytes }
+      if (this.#znodeTable.ephemeralOwner(handle) !== 0n) totals.ephemerals++
+      if (dataBytes > largestZnode.dataBytes) largestZnode = { key: this.#znodeTable.key(handle), dataBytes }
     }
-    return { totals, largest }
+    return { totals, largest: largestZnode }
   }
 
   /** Streams one line for each znode, once. The stream does not keep the table in memory. */
   takeLines(): AsyncGenerator<Uint8Array> {
-    const currentLineMarks = new Uint8Array(this.#lines.count)
-    for (const handle of this.#table.handles()) currentLineMarks[this.#readRecord(handle).line] = 1
-    return this.#lines.bytes(isMarkedIn(currentLineMarks))
+    const isCurrentByLine = new Uint8Array(this.#jsonLines.lineCount)
+    for (const handle of this.#znodeTable.handles()) isCurrentByLine[this.#readRecord(handle).line] = 1
+    return this.#jsonLines.bytes(isMarkedIn(isCurrentByLine))
   }
 
   discard(): void {
-    this.#lines.discard()
+    this.#jsonLines.discard()
   }
 
   #readRecord(handle: ZnodeHandle): { readonly line: number; readonly dataBytes: number } {
-    const record = this.#table.data(handle)
+    const record = this.#znodeTable.data(handle)
     if (!record) throw new TypeError('a copied znode has no record')
     return { line: record.bytes.readUInt32BE(record.start), dataBytes: record.bytes.readUInt32BE(record.start + 4) }
   }
 }
 
 const isMarkedIn =
-  (marks: Uint8Array) =>
-  (index: number): boolean =>
-    marks[index] === 1
+  (lineMarks: Uint8Array) =>
+  (lineIndex: number): boolean =>
+    lineMarks[lineIndex] === 1

@@ -25,16 +25,16 @@ export interface DiskLockWithAge {
 export interface MasterDiskLockState {
   readonly master: NodeName
   /** The highest fencing token that the node remembers. */
-  readonly token: number
+  readonly fencingToken: number
   /** Runs that have released the lock. */
   readonly releasedRuns: readonly string[]
-  readonly claim: DiskLockWithAge | undefined
+  readonly lock: DiskLockWithAge | undefined
 }
 
 export interface DiskLockStateOfAllMasters {
   readonly masters: number
-  readonly asked: readonly MasterDiskLockState[]
-  readonly failures: readonly { readonly master: NodeName; readonly reason: string }[]
+  readonly reached: readonly MasterDiskLockState[]
+  readonly unreached: readonly { readonly master: NodeName; readonly reason: string }[]
 }
 
 /**
@@ -63,7 +63,7 @@ export interface DiskLockChange {
   /** A fencing token for the node to remember. */
   readonly token?: { readonly token: number; readonly run: string }
   /** A run to record as released. Any leftover copies of its lock are then ignored. */
-  readonly released?: string
+  readonly releasedRunId?: string
 }
 
 /**
@@ -76,12 +76,12 @@ export const changeDiskLocks = (
 ): Promise<DiskLockStateOfAllMasters> => {
   const changeByMaster = new Map(changes.map(change => [change.master, change]))
   return queryDisks(ctx, [...changeByMaster.keys()], async master => {
-    const { from = '', to = '', token, released = '' } = changeByMaster.get(master) ?? {}
+    const { from = '', to = '', token, releasedRunId = '' } = changeByMaster.get(master) ?? {}
     return runLockScript(ctx, master, changeDiskLockScript, {
       expected: from,
       next: to,
       remember: token ? `${token.token} ${token.run}` : '',
-      released,
+      released: releasedRunId,
     })
   })
 }
@@ -94,7 +94,7 @@ async function queryDisks(
   const masterAnswers = await Promise.all(
     masterNames.map(async master => {
       try {
-        return { master, said: await queryMaster(master) }
+        return { master, output: await queryMaster(master) }
       } catch (error) {
         return { master, why: errorMessage(error) }
       }
@@ -102,10 +102,10 @@ async function queryDisks(
   )
   return {
     masters: listMastersWithShell(ctx).length,
-    asked: masterAnswers.flatMap(({ master, said: output }) =>
+    reached: masterAnswers.flatMap(({ master, output }) =>
       output === undefined ? [] : [parseDiskState(master, output)],
     ),
-    failures: masterAnswers.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, reason: why }])),
+    unreached: masterAnswers.flatMap(({ master, why }) => (why === undefined ? [] : [{ master, reason: why }])),
   }
 }
 
@@ -128,16 +128,16 @@ async function runLockScript(
 function parseDiskState(master: NodeName, output: string): MasterDiskLockState {
   const getValues = (key: string) =>
     output.split('\n').flatMap(line => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []))
-  const [text] = getValues('claim')
+  const [lockText] = getValues('claim')
   return {
     master,
-    token: Number(getValues('token')[0]) || 0,
+    fencingToken: Number(getValues('token')[0]) || 0,
     releasedRuns: getValues('released'),
     // Use the absolute age, since the clock may have been set back.
-    claim:
-      text === undefined
+    lock:
+      lockText === undefined
         ? undefined
-        : { text, node: parseDiskLock(master, text), ageSeconds: Math.abs(Number(getValues('age')[0])) },
+        : { text: lockText, node: parseDiskLock(master, lockText), ageSeconds: Math.abs(Number(getValues('age')[0])) },
   }
 }
 

@@ -29,7 +29,7 @@ export interface DiskLockOptions {
   readonly run: string
   readonly who: DiskLockRecord['who']
   /** The fencing token from ZooKeeper, if it could be read. The new token must be higher. */
-  readonly tokenFloor?: number
+  readonly zkToken?: number
 }
 
 export interface NewDiskLockOptions extends DiskLockOptions {
@@ -56,7 +56,7 @@ const maxBackoffMs = 600
  * can't be read
  */
 export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLockOptions): Promise<HeldDiskLock> {
-  const { run, kind, runbook, cluster, who, now, tokenFloor = 0, quorum = 'majority' } = options
+  const { run, kind, runbook, cluster, who, now, zkToken = 0, quorum = 'majority' } = options
   const lockedAt = now().toISOString()
   for (let attempt = 1; ; attempt++) {
     const disks = await readDiskLocks(ctx)
@@ -64,11 +64,11 @@ export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLock
     const otherLocks = listValidDiskLocks(disks).filter(({ node }) => node.run !== run)
     if (otherLocks.some(({ node }) => node.state !== 'taking')) throw lockedOnDisksError(otherLocks)
     if (attempt > maxAttempts) throw new LockRaceError(otherLocks, disks)
-    const highestToken = Math.max(getHighestFencingTokenOnDisks(disks), tokenFloor)
+    const highestToken = Math.max(getHighestFencingTokenOnDisks(disks), zkToken)
     // A read-only run does not lock out others, so it needs no new token.
     const token = kind === 'changing' ? highestToken + 1 : Math.max(highestToken, 1)
     const record = { format: 1, cluster, run, runbook, kind, who, since: lockedAt, state: 'taking', token } as const
-    const freeDisks = disks.asked.filter(({ master }) => !otherLocks.some(otherLock => otherLock.master === master))
+    const freeDisks = disks.reached.filter(({ master }) => !otherLocks.some(otherLock => otherLock.master === master))
     const heldLock = freeDisks.length >= neededCount ? await writeLock(ctx, freeDisks, record, neededCount) : undefined
     if (heldLock) return heldLock
     await pause(Math.random() * maxBackoffMs)
@@ -80,16 +80,16 @@ export async function acquireDiskLock(ctx: DiskLockContext, options: NewDiskLock
  * @throws NoMajorityError if too few masters answer
  */
 function countRequiredDisks(diskStates: DiskLockStateOfAllMasters, enough: NewDiskLockOptions['quorum']): number {
-  if (enough === 'reachable' && diskStates.asked.length > 0) return diskStates.asked.length
+  if (enough === 'reachable' && diskStates.reached.length > 0) return diskStates.reached.length
   const majorityCount = getQuorumSize(diskStates.masters)
-  if (diskStates.asked.length < majorityCount) throw new NoMajorityError(diskStates)
+  if (diskStates.reached.length < majorityCount) throw new NoMajorityError(diskStates)
   return majorityCount
 }
 
 /** Writes the lock to these disks and confirms it. If too few accept it, removes it again and returns undefined. */
 async function writeLock(
   ctx: DiskLockContext,
-  unlockedDisks: DiskLockStateOfAllMasters['asked'],
+  unlockedDisks: DiskLockStateOfAllMasters['reached'],
   record: DiskLockRecord,
   neededCount: number,
 ): Promise<HeldDiskLock | undefined> {
@@ -97,7 +97,7 @@ async function writeLock(
   const [takingText, runningText] = [serializeDiskLock(record), serializeDiskLock({ ...record, state: 'running' })]
   const disksAfterClaim = await changeDiskLocks(
     ctx,
-    unlockedDisks.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: takingText })),
+    unlockedDisks.map(({ master, lock }) => ({ master, from: lock?.text ?? '', to: takingText })),
   )
   const claimedDisks = filterDisksWithLock(disksAfterClaim, takingText)
   if (claimedDisks.length >= neededCount) {
@@ -111,7 +111,7 @@ async function writeLock(
   }
   await removeLocks(
     ctx,
-    unlockedDisks.flatMap(({ master }) => [takingText, runningText].map(from => ({ master, from, to: '' }))),
+    unlockedDisks.flatMap(({ master }) => [takingText, runningText].map(text => ({ master, from: text, to: '' }))),
   )
   return undefined
 }
@@ -132,10 +132,10 @@ async function removeLocks(ctx: DiskLockContext, changes: readonly DiskLockChang
 export const resumeDiskLock = (ctx: DiskLockContext, options: DiskLockOptions): Promise<HeldLock> =>
   takeOver(ctx, options, claims => {
     const { who } = options
-    const remoteClaims = claims.filter(({ node }) => node.who.host !== who.host)
-    if (remoteClaims.length > 0) throw lockedOnDisksError(remoteClaims, 'It was started on another host.')
+    const otherHostLocks = claims.filter(({ node }) => node.who.host !== who.host)
+    if (otherHostLocks.length > 0) throw lockedOnDisksError(otherHostLocks, 'It was started on another host.')
     const driven = claims.find(
-      claim => isDiskLockActive(claim) && claim.node.who.pid !== who.pid && isProcessAlive(claim.node.who.pid),
+      lock => isDiskLockActive(lock) && lock.node.who.pid !== who.pid && isProcessAlive(lock.node.who.pid),
     )
     if (driven) throw lockedOnDisksError(claims, `Process ${driven.node.who.pid} on this host is still working on it.`)
   })
@@ -144,39 +144,39 @@ export const resumeDiskLock = (ctx: DiskLockContext, options: DiskLockOptions): 
 export const adoptDiskLock = (ctx: DiskLockContext, options: DiskLockOptions): Promise<HeldLock> =>
   takeOver(ctx, options, assertNotActive)
 
-function assertNotActive(claims: ReturnType<typeof listValidDiskLocks>): void {
-  if (claims.some(isDiskLockActive))
-    throw lockedOnDisksError(claims, 'Its process was active a moment ago. If it has died, try again in a minute.')
+function assertNotActive(diskLocks: ReturnType<typeof listValidDiskLocks>): void {
+  if (diskLocks.some(isDiskLockActive))
+    throw lockedOnDisksError(diskLocks, 'Its process was active a moment ago. If it has died, try again in a minute.')
 }
 
 async function takeOver(
   ctx: DiskLockContext,
-  { run, who, tokenFloor = 0 }: DiskLockOptions,
+  { run, who, zkToken = 0 }: DiskLockOptions,
   checkLocks: (ownLocks: ReturnType<typeof listValidDiskLocks>) => void,
 ): Promise<HeldLock> {
   const diskStates = await readDiskLocks(ctx)
-  const claims = listValidDiskLocks(diskStates)
-  const otherClaims = claims.filter(({ node }) => node.run !== run)
+  const diskLocks = listValidDiskLocks(diskStates)
+  const otherClaims = diskLocks.filter(({ node }) => node.run !== run)
   if (otherClaims.length > 0) throw lockedOnDisksError(otherClaims)
-  const ownClaims = claims.filter(({ node }) => node.run === run)
+  const ownClaims = diskLocks.filter(({ node }) => node.run === run)
   checkLocks(ownClaims)
   const newestClaim = ownClaims.toSorted((a, b) => b.node.token - a.node.token)[0]
   if (!newestClaim)
-    throw diskStates.failures.length > 0 && diskStates.asked.length < getQuorumSize(diskStates.masters)
+    throw diskStates.unreached.length > 0 && diskStates.reached.length < getQuorumSize(diskStates.masters)
       ? new NoMajorityError(diskStates)
       : new LockNotHeldError(run)
   const neededCount = countRequiredDisks(diskStates, 'majority')
-  const token = Math.max(getHighestFencingTokenOnDisks(diskStates), tokenFloor) + 1
+  const token = Math.max(getHighestFencingTokenOnDisks(diskStates), zkToken) + 1
   const lockRecord: DiskLockRecord = { ...newestClaim.node, who, state: 'running', token }
   const text = serializeDiskLock(lockRecord)
   const disksAfter = await changeDiskLocks(
     ctx,
-    diskStates.asked.map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: text, token: { token, run } })),
+    diskStates.reached.map(({ master, lock }) => ({ master, from: lock?.text ?? '', to: text, token: { token, run } })),
   )
   const claimedDisks = filterDisksWithLock(disksAfter, text)
   if (claimedDisks.length >= neededCount) return createHeldLock(ctx, lockRecord, neededCount)
   // Someone else resumed the run at the same moment, so undo our change on the disks that we reached first.
-  const oldTextByMaster = new Map(diskStates.asked.map(({ master, claim }) => [master, claim?.text ?? '']))
+  const oldTextByMaster = new Map(diskStates.reached.map(({ master, lock }) => [master, lock?.text ?? '']))
   await changeDiskLocks(
     ctx,
     claimedDisks.map(({ master }) => ({ master, from: text, to: oldTextByMaster.get(master) ?? '' })),
@@ -191,15 +191,15 @@ async function takeOver(
  */
 export async function releaseDiskLockOfLostRun(ctx: DiskLockContext, runId: string): Promise<boolean> {
   const diskStates = await readDiskLocks(ctx)
-  const lockedDisks = diskStates.asked.filter(({ claim }) => claim?.node.run === runId)
+  const lockedDisks = diskStates.reached.filter(({ lock }) => lock?.node.run === runId)
   if (lockedDisks.length === 0) return false
   assertNotActive(listValidDiskLocks(diskStates).filter(({ node }) => node.run === runId))
   countRequiredDisks(diskStates, 'majority')
   const disksAfter = await changeDiskLocks(
     ctx,
-    diskStates.asked
-      .filter(({ claim }) => claim === undefined || claim.node.run === runId)
-      .map(({ master, claim }) => ({ master, from: claim?.text ?? '', to: '', released: runId })),
+    diskStates.reached
+      .filter(({ lock }) => lock === undefined || lock.node.run === runId)
+      .map(({ master, lock }) => ({ master, from: lock?.text ?? '', to: '', releasedRunId: runId })),
   )
   const remainingLocks = listValidDiskLocks(disksAfter).filter(({ node }) => node.run === runId)
   if (remainingLocks.length > 0) throw lockedOnDisksError(remainingLocks, 'Its process was active a moment ago.')
@@ -225,21 +225,21 @@ function createHeldLock(ctx: DiskLockContext, initialRecord: DiskLockRecord, nee
   let currentRecord = initialRecord
   const { hold, stop } = keepDiskLockAlive({ ctx, run, token, text: serializeDiskLock(initialRecord), enough: needed })
 
-  const rewriteLock = async (to: string, released?: string): Promise<void> => {
+  const rewriteLock = async (newLockText: string, releasedRunId?: string): Promise<void> => {
     if (hold.lossSignal.aborted) throw hold.lossSignal.reason
-    const from = serializeDiskLock(currentRecord)
+    const oldLockText = serializeDiskLock(currentRecord)
     const disksAfter = await changeDiskLocks(
       ctx,
       ctx.file.masters.map(({ name: master }) => ({
         master,
-        from,
-        to,
-        ...(released === undefined ? {} : { released }),
+        from: oldLockText,
+        to: newLockText,
+        ...(releasedRunId === undefined ? {} : { releasedRunId }),
       })),
     )
-    const writtenCount = disksAfter.asked.filter(({ claim }) => (claim?.text ?? '') === to).length
+    const writtenCount = disksAfter.reached.filter(({ lock }) => (lock?.text ?? '') === newLockText).length
     if (writtenCount >= needed) return
-    const failureTexts = disksAfter.failures.map(({ master, reason }) => `${master}: ${reason}`)
+    const failureTexts = disksAfter.unreached.map(({ master, reason }) => `${master}: ${reason}`)
     const otherLock = listValidDiskLocks(disksAfter).find(({ node }) => node.run !== run)
     throw new LockLostError(
       otherLock

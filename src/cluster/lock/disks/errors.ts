@@ -8,32 +8,32 @@ import { ClusterLockedError } from '../zookeeper/errors.ts'
 import type { DiskLockStateOfAllMasters } from './disk-access.ts'
 import { type DiskLockOnMaster, isDiskLockActive } from './majority.ts'
 
-const listMasters = (claims: readonly { readonly master: string }[]): string =>
-  claims.map(({ master }) => master).join(' and ')
+const listMasters = (diskLocks: readonly { readonly master: string }[]): string =>
+  diskLocks.map(({ master }) => master).join(' and ')
 
 /** Creates the error for a lock that another run holds. */
-export function lockedOnDisksError(claims: readonly DiskLockOnMaster[], reason?: string): ClusterLockedError {
-  const newestClaim = claims.toSorted((a, b) => b.node.token - a.node.token)[0]
+export function lockedOnDisksError(diskLocks: readonly DiskLockOnMaster[], reason?: string): ClusterLockedError {
+  const newestClaim = diskLocks.toSorted((a, b) => b.node.token - a.node.token)[0]
   if (!newestClaim) return new ClusterLockedError(undefined, undefined, reason)
   const { node } = newestClaim
-  const holderClaims = claims.filter(claim => claim.node.run === node.run)
+  const holderClaims = diskLocks.filter(claim => claim.node.run === node.run)
   const { kind: _, ...sharedFields } = node
   const { format, run, who, since, token } = node
-  const driver = holderClaims.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
+  const holder = holderClaims.some(isDiskLockActive) ? ({ format, run, who, since, token } as const) : undefined
   const where = `The lock is on the disk${holderClaims.length > 1 ? 's' : ''} of ${listMasters(holderClaims)}.`
   const state = node.state === 'paused' ? 'paused' : 'running'
-  return new ClusterLockedError({ ...sharedFields, state }, driver, reason === undefined ? where : `${where} ${reason}`)
+  return new ClusterLockedError({ ...sharedFields, state }, holder, reason === undefined ? where : `${where} ${reason}`)
 }
 
 /** No run got a majority, because several started at once or one died while taking the lock. */
 export class LockRaceError extends DcosctlError {
-  constructor(claims: readonly DiskLockOnMaster[], { masters, asked }: DiskLockStateOfAllMasters) {
-    const [rival] = claims
+  constructor(rivalLocks: readonly DiskLockOnMaster[], { masters, reached }: DiskLockStateOfAllMasters) {
+    const [rival] = rivalLocks
     const rivalText = rival
-      ? `run ${rival.node.run} of ${rival.node.who.user}@${rival.node.who.host} is taking it, or was interrupted while doing so (on ${listMasters(claims)})`
+      ? `run ${rival.node.run} of ${rival.node.who.user}@${rival.node.who.host} is taking it, or was interrupted while doing so (on ${listMasters(rivalLocks)})`
       : 'another run was taking it at the same time'
     super('LOCKED', {
-      what: `The lock must be written to the disks of ${getQuorumSize(masters)} of ${masters} masters, and that failed (${asked.length} can be reached): ${rivalText}.`,
+      what: `The lock must be written to the disks of ${getQuorumSize(masters)} of ${masters} masters, and that failed (${reached.length} can be reached): ${rivalText}.`,
       state: 'Nothing was changed; this run removed its own part of the lock.',
       next: [
         'try again in a minute',
@@ -48,9 +48,9 @@ export class LockRaceError extends DcosctlError {
 
 /** Too few masters answer to form a majority. */
 export class NoMajorityError extends DcosctlError {
-  constructor({ masters, asked, failures }: DiskLockStateOfAllMasters) {
+  constructor({ masters, reached, unreached }: DiskLockStateOfAllMasters) {
     super('REFUSED', {
-      what: `Only ${asked.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${formatNodeProblems(failures.map(({ master, reason }) => ({ node: master, message: reason.startsWith(`${master} `) ? reason : `${master}: ${reason}` })))}.`,
+      what: `Only ${reached.length} of ${masters} masters can be reached, and the lock on their disks needs ${getQuorumSize(masters)}: ${formatNodeProblems(unreached.map(({ master, reason }) => ({ node: master, message: reason.startsWith(`${master} `) ? reason : `${master}: ${reason}` })))}.`,
       state: 'Nothing was changed.',
       next: ['make another master reachable by SSH'],
     })

@@ -20,9 +20,9 @@ export const serializeDiskLock = (lockRecord: DiskLockRecord): string => JSON.st
  * Parses the text of a master's claim.json.
  * @throws DcosctlError REFUSED if this version of dcosctl can't read it
  */
-export function parseDiskLock(master: string, text: string): DiskLockRecord {
+export function parseDiskLock(master: string, lockJson: string): DiskLockRecord {
   try {
-    return diskLockSchema.parse(JSON.parse(text))
+    return diskLockSchema.parse(JSON.parse(lockJson))
   } catch (cause) {
     throw new DcosctlError('REFUSED', {
       what: `/var/lib/dcosctl/claim/claim.json on ${master} was not written by this version of dcosctl.`,

@@ -41,9 +41,9 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
     if (lossController.signal.aborted) throw lossController.signal.reason
     const heldCount = filterDisksWithLock(diskStates, text).length
     if (heldCount >= enough) return true
-    const disksWithoutOurLock = diskStates.asked.filter(({ claim }) => claim?.text !== text)
-    if (heldCount + diskStates.failures.length >= enough) return undefined
-    const otherLock = disksWithoutOurLock.find(({ claim }) => claim !== undefined)?.claim?.node
+    const disksWithoutOurLock = diskStates.reached.filter(({ lock }) => lock?.text !== text)
+    if (heldCount + diskStates.unreached.length >= enough) return undefined
+    const otherLock = disksWithoutOurLock.find(({ lock }) => lock !== undefined)?.lock?.node
     const error = new LockLostError(
       otherLock
         ? `run ${otherLock.run} holds it on the masters' disks now, by ${otherLock.who.user}@${otherLock.who.host}`
@@ -56,8 +56,8 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
   }
 
   /** Copies the lock to masters that were down, so that it survives the loss of a minority. */
-  const copyToUnlockedDisks = async ({ asked }: DiskLockStateOfAllMasters): Promise<void> => {
-    const unlockedDisks = asked.filter(({ claim }) => claim === undefined)
+  const copyToUnlockedDisks = async ({ reached }: DiskLockStateOfAllMasters): Promise<void> => {
+    const unlockedDisks = reached.filter(({ lock }) => lock === undefined)
     if (unlockedDisks.length > 0)
       await changeDiskLocks(
         ctx,
@@ -91,7 +91,7 @@ export function keepDiskLockAlive({ ctx, run, token, text, enough }: DiskLockKee
           const diskStates = await refreshDiskLocks(ctx, text)
           if (confirmLockHeld(diskStates)) return copyToUnlockedDisks(diskStates)
           if (performance.now() > deadlineMs) {
-            const failuresText = diskStates.failures.map(({ master, reason }) => `${master}: ${reason}`).join('; ')
+            const failuresText = diskStates.unreached.map(({ master, reason }) => `${master}: ${reason}`).join('; ')
             throw new LockLostError(`a majority of the masters can't be reached to check it: ${failuresText}`, run)
           }
           await pause(pollIntervalMs)

@@ -12,9 +12,9 @@ export interface DiskLockOnMaster extends DiskLockWithAge {
  * Returns the disk locks that count. Ignores those of runs that have ended, and of processes that died while taking the
  * lock or holding a read lock.
  */
-export function listValidDiskLocks({ asked }: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] {
-  const releasedRuns = new Set(asked.flatMap(disk => disk.releasedRuns))
-  return asked.flatMap(({ master, claim }) => (claim && !isDead(claim, releasedRuns) ? [{ master, ...claim }] : []))
+export function listValidDiskLocks({ reached }: DiskLockStateOfAllMasters): readonly DiskLockOnMaster[] {
+  const releasedRuns = new Set(reached.flatMap(disk => disk.releasedRuns))
+  return reached.flatMap(({ master, lock }) => (lock && !isDead(lock, releasedRuns) ? [{ master, ...lock }] : []))
 }
 
 function isDead({ node, ageSeconds }: DiskLockWithAge, releasedRuns: ReadonlySet<string>): boolean {
@@ -29,11 +29,11 @@ export const listConfirmedDiskLocks = (diskStates: DiskLockStateOfAllMasters): r
 export const isDiskLockActive = ({ node, ageSeconds }: DiskLockWithAge): boolean =>
   node.state === 'running' && ageSeconds <= deadAfterSeconds
 
-export const getHighestFencingTokenOnDisks = ({ asked }: DiskLockStateOfAllMasters): number =>
-  Math.max(0, ...asked.flatMap(({ token, claim }) => [token, claim?.node.token ?? 0]))
+export const getHighestFencingTokenOnDisks = ({ reached }: DiskLockStateOfAllMasters): number =>
+  Math.max(0, ...reached.flatMap(({ fencingToken, lock }) => [fencingToken, lock?.node.token ?? 0]))
 
 /** Returns the disks that hold a lock with exactly this text. */
 export const filterDisksWithLock = (
-  { asked }: DiskLockStateOfAllMasters,
+  { reached }: DiskLockStateOfAllMasters,
   lockText: string,
-): readonly MasterDiskLockState[] => asked.filter(({ claim }) => claim?.text === lockText)
+): readonly MasterDiskLockState[] => reached.filter(({ lock }) => lock?.text === lockText)

@@ -7,7 +7,7 @@ import { runNameSchema, sanitizeName, singleLineSchema, storeObjectNameSchema } 
 
 /** The znodes of the cluster lock. `/dcosctl` belongs to dcosctl, and is never restored. */
 export const lockZnodePaths = {
-  root: '/dcosctl',
+  rootPath: '/dcosctl',
   /**
    * The fencing token: a persistent counter that each process raises when it takes the lock. It is never lowered or
    * removed.

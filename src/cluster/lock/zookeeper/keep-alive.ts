@@ -15,10 +15,10 @@ import type { LockHandle } from '../../../engine/ports.ts'
 export interface LockKeepAliveOptions {
   readonly session: ZookeeperSession
   readonly clock: SessionClock
-  readonly run: string
+  readonly runId: string
   readonly token: number
   /** Operations for a multi that succeeds only while the lock is ours. */
-  readonly guard: readonly MultiOp[]
+  readonly ownershipChecks: readonly MultiOp[]
 }
 
 /**
@@ -33,9 +33,9 @@ const tickIntervalFraction = 1 / 60
  * Starts verifying the ZooKeeper lock periodically. Call this right after taking the lock, because it assumes that the
  * lock was just verified.
  */
-export function keepZookeeperLockAlive({ session, clock, run, token, guard }: LockKeepAliveOptions): {
-  readonly hold: LockHandle
-  stop(): void
+export function keepZookeeperLockAlive({ session, clock, runId, token, ownershipChecks }: LockKeepAliveOptions): {
+  readonly lockHandle: LockHandle
+  stopKeepAlive(): void
 } {
   const lost = new AbortController()
   let provedAt = clock.monotonic()
@@ -43,7 +43,7 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
 
   const lose = (lossReason: string, cause?: unknown): LockLostError => {
     stop()
-    const error = new LockLostError(lossReason, run, cause)
+    const error = new LockLostError(lossReason, runId, cause)
     lost.abort(error)
     return error
   }
@@ -59,7 +59,7 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
   const verifyLock = async (): Promise<void> => {
     throwIfLost()
     try {
-      await session.multi(guard, Math.max(1, session.aliveUntil - clock.monotonic()))
+      await session.multi(ownershipChecks, Math.max(1, session.aliveUntil - clock.monotonic()))
     } catch (error) {
       throwIfLost()
       if (error instanceof ZookeeperConnectionLostError) throw error
@@ -94,8 +94,8 @@ export function keepZookeeperLockAlive({ session, clock, run, token, guard }: Lo
   }
 
   return {
-    stop,
-    hold: {
+    stopKeepAlive: stop,
+    lockHandle: {
       token,
       lossSignal: lost.signal,
       async assertHeld() {

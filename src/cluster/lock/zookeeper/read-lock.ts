@@ -46,17 +46,17 @@ export async function acquireReadLock(options: ZookeeperLockOptions & { readonly
   try {
     await assertNoActiveRun(() => readLockState(session))
     const { token } = await readFencingToken(session)
-    const { hold, stop } = keepZookeeperLockAlive({
+    const { lockHandle, stopKeepAlive } = keepZookeeperLockAlive({
       session,
       clock,
-      run,
+      runId: run,
       token,
-      guard: [{ check: lockPath, version: anyVersion }],
+      ownershipChecks: [{ check: lockPath, version: anyVersion }],
     })
     return {
-      hold,
+      hold: lockHandle,
       async end() {
-        stop()
+        stopKeepAlive()
         await removeLockZnode()
       },
     }

@@ -13,7 +13,7 @@ export interface FencingTokenCounter {
 /** Creates dcosctl's persistent znodes if they are missing. */
 export async function createLockZnodes(session: ZookeeperSession): Promise<void> {
   for (const [path, initialData] of [
-    [lockZnodePaths.root, Buffer.alloc(0)],
+    [lockZnodePaths.rootPath, Buffer.alloc(0)],
     [lockZnodePaths.token, encodeFencingTokenCounter(0)],
     [lockZnodePaths.reading, Buffer.alloc(0)],
   ] as const) {

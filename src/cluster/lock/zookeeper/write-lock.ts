@@ -104,12 +104,12 @@ async function becomeDriver(
   for (;;) {
     const tokenCounter = await readFencingToken(session)
     const lockState = await readLockState(session)
-    const admission = decideLockRecord(lockState)
-    if (admission === 'wait') {
+    const decision = decideLockRecord(lockState)
+    if (decision === 'wait') {
       await pause(retryIntervalMs)
       continue
     }
-    const lockRecord: LockRecord = { ...admission, who: options.who, state: 'running', token: tokenCounter.token + 1 }
+    const lockRecord: LockRecord = { ...decision, who: options.who, state: 'running', token: tokenCounter.token + 1 }
     try {
       return createHeldLock(
         options,
@@ -146,7 +146,7 @@ function buildDriverChanges(
 /** Returns true if the write succeeded despite the error, because only the reply was lost. False means try again. */
 async function isOurs({ session, run }: ZookeeperLockOptions, record: LockRecord, error: unknown): Promise<boolean> {
   if (error instanceof BadVersionError || error instanceof NodeExistsError || error instanceof NoNodeError) return false
-  if (!(error instanceof ZookeeperConnectionLostError && error.sent)) throw error
+  if (!(error instanceof ZookeeperConnectionLostError && error.wasRequestSent)) throw error
   const { claim, holder } = await readLockState(session).catch((cause: unknown) => {
     throw new LockUnconfirmedError(run, cause)
   })
@@ -159,12 +159,12 @@ function createHeldLock(
   { token, version }: FencingTokenCounter,
 ): HeldLock {
   const tokenVersionCheck: MultiOp = { check: lockZnodePaths.token, version }
-  const guard: readonly MultiOp[] = [
+  const ownershipChecks: readonly MultiOp[] = [
     tokenVersionCheck,
     { check: lockZnodePaths.claim, version: anyVersion },
     { check: lockZnodePaths.holder, version: anyVersion },
   ]
-  const { hold, stop } = keepZookeeperLockAlive({ session, clock, run, token, guard })
+  const { lockHandle, stopKeepAlive } = keepZookeeperLockAlive({ session, clock, runId: run, token, ownershipChecks })
 
   /** Applies the changes only if we are still the driver. Safe to repeat after a lost connection. */
   const asDriver = async (operations: readonly MultiOp[], isDone: (lockState: LockState) => boolean): Promise<void> => {
@@ -172,12 +172,12 @@ function createHeldLock(
       try {
         return await session.multi([tokenVersionCheck, ...operations])
       } catch (error) {
-        if (error instanceof ZookeeperConnectionLostError && !hold.lossSignal.aborted) {
+        if (error instanceof ZookeeperConnectionLostError && !lockHandle.lossSignal.aborted) {
           const lockState = await readLockState(session).catch(ignoreConnectionLost)
           if (lockState && isDone(lockState)) return
           continue
         }
-        if (hold.lossSignal.aborted) throw hold.lossSignal.reason
+        if (lockHandle.lossSignal.aborted) throw lockHandle.lossSignal.reason
         if (error instanceof BadVersionError) throw new LockLostError('another process has taken it', run, error)
         if (error instanceof NoNodeError) throw new LockLostError('it was removed, or its session ended', run, error)
         throw error
@@ -192,18 +192,18 @@ function createHeldLock(
   const holderRemoval: MultiOp = { remove: lockZnodePaths.holder, version: anyVersion }
 
   return {
-    hold,
+    hold: lockHandle,
     async leave() {
-      const next: LockRecord = { ...lockRecord, state: 'paused' }
-      await asDriver([write(next), holderRemoval], ({ claim, holder }) => claim?.node.state === 'paused' && !holder)
-      stop()
+      const paused: LockRecord = { ...lockRecord, state: 'paused' }
+      await asDriver([write(paused), holderRemoval], ({ claim, holder }) => claim?.node.state === 'paused' && !holder)
+      stopKeepAlive()
     },
     async release() {
       await asDriver(
         [{ remove: lockZnodePaths.claim, version: anyVersion }, holderRemoval],
         ({ claim }) => claim === undefined || claim.node.token !== token,
       )
-      stop()
+      stopKeepAlive()
     },
   }
 }

@@ -70,12 +70,12 @@ export const rollBackAppVersionHandler: ActionHandler<'return-to-version'> = {
 async function readState({ id, version }: ActionOf<'return-to-version'>, ctx: ClusterContext) {
   const { marathon } = await findMarathonLeader(ctx)
   const liveApp = await fetchCurrentDefinition(marathon, 'app', id)
-  const underWay = await findDeploymentsAffecting(marathon, 'app', id)
+  const deploymentIds = await findDeploymentsAffecting(marathon, 'app', id)
   if (!liveApp) throw new OperationError(`${id} is not there any more`)
   const isAtVersion =
     getDefinitionVersion(liveApp) === version ||
     diffDefinitionFields('app', await fetchDefinitionAtVersion(marathon, id, version), liveApp).length === 0
-  return { marathon, isThere: isAtVersion, underWay }
+  return { marathon, isThere: isAtVersion, underWay: deploymentIds }
 }
 
 export const removeAppHandler: ActionHandler<'remove-app'> = {

@@ -33,8 +33,8 @@ export const removeGroupHandler: ActionHandler<'remove-group'> = {
     const { marathon } = await findMarathonLeader(ctx)
     const liveGroup = await fetchGroup(marathon, id, 'whole')
     if (!liveGroup) return 'in-place'
-    const unclear = describeIfNotEmpty(liveGroup)
-    return unclear ? { unclear } : 'absent'
+    const notEmptyMessage = describeIfNotEmpty(liveGroup)
+    return notEmptyMessage ? { unclear: notEmptyMessage } : 'absent'
   },
 
   async perform({ id }, ctx) {

@@ -19,13 +19,13 @@ import type { GateCheck } from '../../../cluster/gates/checker.ts'
 
 export const appsDeployedAndHealthyCheck: GateCheck<'apps-settled'> = async ({ apps, pods }, ctx) => {
   const { marathon } = await findMarathonLeader(ctx)
-  const problems = await describeUnhealthyApps(marathon, { apps, pods })
-  const wanted = 'all instances healthy, no deployment running'
-  if (problems.length === 0) return { well: true, saw: `${apps.length + pods.length} running`, wanted }
+  const appProblems = await describeUnhealthyApps(marathon, { apps, pods })
+  const expected = 'all instances healthy, no deployment running'
+  if (appProblems.length === 0) return { well: true, saw: `${apps.length + pods.length} running`, wanted: expected }
   return {
     well: false,
-    saw: formatShortList(problems, '; '),
-    wanted,
+    saw: formatShortList(appProblems, '; '),
+    wanted: expected,
     remedy: suggest`find out why:  dcos marathon app show ID`,
   }
 }
@@ -45,17 +45,17 @@ export const appGetsMarathonLbTrafficCheck: GateCheck<'gets-traffic'> = async (
   const trafficReports = await Promise.all(
     (await findBalancerServices(ctx, balancerTasks.flat())).map(balancer => readTraffic(balancer, newTasks, oldTasks)),
   )
-  const servingReports = trafficReports.filter(({ knows }) => knows)
+  const servingReports = trafficReports.filter(({ servesEitherApp }) => servesEitherApp)
   const wanted = `${instances} of ${app} get traffic${drained === null ? '' : `, nothing is left on ${drained}`}`
   if (servingReports.length === 0) return { well: false, saw: `no Marathon-LB sends traffic to ${app}`, wanted }
-  const problems = servingReports.flatMap(({ says, up, inUse, connections, hasOld }) => [
-    ...(up < instances ? [`${says} sends traffic to ${up} of ${app}`] : []),
-    ...(inUse > 0 ? [`${says} still sends traffic to ${inUse} of ${drained}`] : []),
-    ...(inUse === 0 && connections > 0 ? [`${says} has ${connections} connections to ${drained}`] : []),
-    ...(drained !== null && hasOld ? [`${says} has connections from before its last change`] : []),
+  const trafficProblems = servingReports.flatMap(({ balancerLabel, up, oldInUse, connections, hasOld }) => [
+    ...(up < instances ? [`${balancerLabel} sends traffic to ${up} of ${app}`] : []),
+    ...(oldInUse > 0 ? [`${balancerLabel} still sends traffic to ${oldInUse} of ${drained}`] : []),
+    ...(oldInUse === 0 && connections > 0 ? [`${balancerLabel} has ${connections} connections to ${drained}`] : []),
+    ...(drained !== null && hasOld ? [`${balancerLabel} has connections from before its last change`] : []),
   ])
-  if (problems.length === 0) return { well: true, saw: wanted, wanted }
-  return { well: false, saw: formatShortList(problems, '; '), wanted }
+  if (trafficProblems.length === 0) return { well: true, saw: wanted, wanted }
+  return { well: false, saw: formatShortList(trafficProblems, '; '), wanted }
 }
 
 /**
@@ -77,13 +77,13 @@ async function readTraffic(balancer: HttpService, newTasks: Tasks, oldTasks: Tas
     tasks.map(task => findTaskServers(haproxyServers, task)).filter(taskServers => taskServers.length > 0)
   const oldServers = listServersPerTask(oldTasks).flat()
   return {
-    says: balancer.label,
+    balancerLabel: balancer.label,
     hasOld,
     /** True if this Marathon-LB serves either app. Each one serves only the app groups that it was started for. */
-    knows: listServersPerTask(newTasks).length + oldServers.length > 0,
+    servesEitherApp: listServersPerTask(newTasks).length + oldServers.length > 0,
     up: listServersPerTask(newTasks).filter(taskServers => taskServers.every(({ state }) => state === 'up')).length,
-    inUse: oldServers.filter(({ state }) => state !== 'out').length,
-    connections: oldServers.reduce((sum, { connections }) => sum + connections, 0),
+    oldInUse: oldServers.filter(({ state }) => state !== 'out').length,
+    connections: oldServers.reduce((sum, { connectionCount }) => sum + connectionCount, 0),
   }
 }
 

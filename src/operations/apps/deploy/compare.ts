@@ -37,10 +37,10 @@ export function compareApps(
   marathonSettings: MarathonSettings,
 ): readonly ComparedApp[] {
   const liveById = new Map(liveApps.map(liveApp => [liveApp.id, liveApp]))
-  const wantedIds = new Set(desiredApps.map(({ id }) => id))
+  const desiredIds = new Set(desiredApps.map(({ id }) => id))
   return [
     ...desiredApps.map(desiredApp => compare(desiredApp, liveById.get(desiredApp.id), marathonSettings)),
-    ...liveApps.filter(({ id }) => !wantedIds.has(id)).map(toSurplus),
+    ...liveApps.filter(({ id }) => !desiredIds.has(id)).map(toSurplus),
   ]
 }
 
@@ -62,12 +62,12 @@ function compare(
       `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${liveApp.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
       `remove or rename the ${liveApp.kind}, then make a new plan`,
     )
-  const fields = diffDefinitionFields(kind, definition, liveApp.definition, marathonSettings)
-  const status = fields.length === 0 ? 'same' : 'differs'
+  const changedFields = diffDefinitionFields(kind, definition, liveApp.definition, marathonSettings)
+  const status = changedFields.length === 0 ? 'same' : 'differs'
   return {
     ...baseComparison,
     status,
-    fields,
+    fields: changedFields,
     version: getDefinitionVersion(liveApp.definition),
     instancesNow: getInstanceCount(kind, liveApp.definition),
   }
@@ -93,36 +93,36 @@ export function planGroupChanges(
   scope = '/',
 ): GroupChangesAroundDeployment {
   const current = new Map(live.groups.map(group => [group.id, group]))
-  const neededIds = new Set(desiredState.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
+  const ancestorIds = new Set(desiredState.apps.flatMap(({ id }) => getAncestorGroupIds(id)))
   const desiredGroupsById = new Map(desiredState.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
   const mayChangeGroup = (id: string) =>
-    current.has(id) ? mode !== 'merge' && isWithinGroup(id, scope) : neededIds.has(id) || isWithinGroup(id, scope)
+    current.has(id) ? mode !== 'merge' && isWithinGroup(id, scope) : ancestorIds.has(id) || isWithinGroup(id, scope)
   const defaultRoleGroupIds = findGroupsGettingDefaultRole(desiredState, live)
   const before: MarathonGroupChange[] = []
   const after: MarathonGroupChange[] = []
-  for (const id of [...new Set([...neededIds, ...desiredGroupsById.keys()])].filter(mayChangeGroup).toSorted()) {
+  for (const id of [...new Set([...ancestorIds, ...desiredGroupsById.keys()])].filter(mayChangeGroup).toSorted()) {
     const hasRole = isTopLevelId(id) && supportsAppRoles(live.settings)
-    const goal: GroupSettings = { ...desiredGroupsById.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
-    const isNew = !current.has(id)
+    const desired: GroupSettings = { ...desiredGroupsById.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
+    const isNewGroup = !current.has(id)
     const now = current.get(id) ?? { id, dependencies: [], enforceRole: hasRole && live.settings.newGroupsEnforceRole }
     // Turn `enforceRole` off while the apps are deployed, if one needs another role: apps that predate the setting keep
     // their role, but can only be created with it while the setting is off.
-    const relaxesRole = hasRole && defaultRoleGroupIds.has(id) && (isNew || goal.enforceRole !== undefined)
-    const interimEnforceRole = relaxesRole ? false : (goal.enforceRole ?? now.enforceRole)
-    if (interimEnforceRole !== now.enforceRole || (isNew && !neededIds.has(id)))
-      before.push({ id, isNew, ...(hasRole ? { enforceRole: interimEnforceRole === true } : {}) })
+    const relaxesRole = hasRole && defaultRoleGroupIds.has(id) && (isNewGroup || desired.enforceRole !== undefined)
+    const interimEnforceRole = relaxesRole ? false : (desired.enforceRole ?? now.enforceRole)
+    if (interimEnforceRole !== now.enforceRole || (isNewGroup && !ancestorIds.has(id)))
+      before.push({ id, isNew: isNewGroup, ...(hasRole ? { enforceRole: interimEnforceRole === true } : {}) })
     // Set dependencies last: combined with those of the old apps, they could form a cycle.
-    const changedFields = diffGroupSettings(goal, { ...now, enforceRole: interimEnforceRole })
+    const changedFields = diffGroupSettings(desired, { ...now, enforceRole: interimEnforceRole })
     if (changedFields.length > 0)
       after.push({
         id,
         isNew: false,
         ...(changedFields.includes('enforceRole') ? { enforceRole: true } : {}),
-        ...(changedFields.includes('dependencies') ? { dependencies: goal.dependencies ?? [] } : {}),
+        ...(changedFields.includes('dependencies') ? { dependencies: desired.dependencies ?? [] } : {}),
       })
   }
   const isSurplus = (id: string) =>
-    mode === 'mirror' && id !== '/' && isWithinGroup(id, scope) && !desiredGroupsById.has(id) && !neededIds.has(id)
+    mode === 'mirror' && id !== '/' && isWithinGroup(id, scope) && !desiredGroupsById.has(id) && !ancestorIds.has(id)
   return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(getParentGroupId(id))) }
 }
 
@@ -151,7 +151,7 @@ export function predictMarathonRejections(
 ): readonly string[] {
   const liveById = new Map(liveApps.map(({ id, definition }) => [id, definition]))
   const ids = new Set(appsToDeploy.map(({ id }) => id))
-  const refusals = [
+  const rejections = [
     ...appsToDeploy.flatMap(({ kind, id, definition }) =>
       validateAndNormalizeDefinition(kind, toSubmittableDefinition(definition), { settings, before: liveById.get(id) })
         .objections.filter(objection => isRejectedByMarathon(objection) && (objection.since ?? 0) <= settings.minor)
@@ -161,10 +161,10 @@ export function predictMarathonRejections(
       ids.has(id),
     ),
   ]
-  const breakingIssue = refusals.find(({ kind }) => kind === 'breaks')
+  const breakingIssue = rejections.find(({ kind }) => kind === 'breaks')
   if (breakingIssue) throw refusedError(`${breakingIssue.id}: ${breakingIssue.message}`, breakingIssue.advice)
-  const notes = refusals.slice(0, maxRejectionsShown).map(({ id, message }) => `Expect ${id} to fail. ${message}`)
-  return refusals.length > maxRejectionsShown
-    ? [...notes, `Expect ${formatCount(refusals.length - maxRejectionsShown, 'more refusal')}.`]
+  const notes = rejections.slice(0, maxRejectionsShown).map(({ id, message }) => `Expect ${id} to fail. ${message}`)
+  return rejections.length > maxRejectionsShown
+    ? [...notes, `Expect ${formatCount(rejections.length - maxRejectionsShown, 'more refusal')}.`]
     : notes
 }

@@ -19,12 +19,12 @@ const pollIntervalMs = 1_000
 export class DeploymentStalledError extends OperationError {
   override readonly name = 'DeploymentStalledError'
   /** A description of how far the deployment got. */
-  readonly saw: string
+  readonly progressMessage: string
   readonly deployments: readonly string[]
 
   constructor(message: string, deploymentIds: readonly string[]) {
     super(`${message}. It continues, and \`dcosctl run resume\` waits for it`)
-    this.saw = message
+    this.progressMessage = message
     this.deployments = deploymentIds
   }
 }
@@ -69,7 +69,7 @@ export async function waitForAppDeployments(
 async function getWaitReasons(ctx: ClusterContext, deploymentIds: readonly string[]): Promise<readonly string[]> {
   const { marathon } = await findMarathonLeader(ctx)
   const deployments = (await fetchDeployments(marathon)).filter(({ id }) => deploymentIds.includes(id))
-  return (await findWaitingDeployments(marathon, deployments)).map(({ reason }) => reason)
+  return (await findWaitingDeployments(marathon, deployments)).map(({ waitReason }) => waitReason)
 }
 
 const timeoutError = ({ id, within }: OneApp, deploymentIds: readonly string[], lastStatusText: string): Error =>

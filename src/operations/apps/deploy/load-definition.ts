@@ -40,15 +40,15 @@ export async function loadDesiredApp(
   ctx: ClusterContext,
   source: AppDefinitionSource,
   kind: AppOrPod['kind'],
-  id: string,
+  appId: string,
 ): Promise<AppOrPod> {
   if ('package' in source)
-    return { kind, id, definition: await renderAppFromPlannedPackage(ctx, source, id), dependsOn: [] }
+    return { kind, id: appId, definition: await renderAppFromPlannedPackage(ctx, source, appId), dependsOn: [] }
   const sourceApps =
     'file' in source ? await readAppsFromFile(source) : listAppsAndPods(await readBackedUpRootGroup(ctx, source))
-  const app = sourceApps.find(sourceApp => sourceApp.kind === kind && sourceApp.id === id)
+  const app = sourceApps.find(sourceApp => sourceApp.kind === kind && sourceApp.id === appId)
   if (app) return app
-  throw new OperationError(`${describeSource(source)} has no ${kind} ${id}`)
+  throw new OperationError(`${describeSource(source)} has no ${kind} ${appId}`)
 }
 
 export const readBackedUpRootGroup = async (ctx: ClusterContext, backupObject: PinnedBackupObject) =>
@@ -58,10 +58,10 @@ const describeSource = (source: Exclude<AppDefinitionSource, CosmosPackageSource
   'file' in source ? source.file : `${source.object} of ${source.backup}`
 
 async function readAppsFromFile({ file, sha256: expectedHash }: Extract<AppDefinitionSource, { file: string }>) {
-  const content = await readTextFile(file, maxDefinitionFileBytes)
-  if (hashDefinitionFile(content) !== expectedHash)
+  const decodedText = await readTextFile(file, maxDefinitionFileBytes)
+  if (hashDefinitionFile(decodedText) !== expectedHash)
     throw new OperationError(`${file} was changed after the plan was made. Make a new plan`)
-  const document = parseDefinitionFile(file, content)
+  const document = parseDefinitionFile(file, decodedText)
   if ('says' in document) throw new OperationError(`${file} can't be used, line ${document.line}: ${document.says}`)
   return parseAppsAndGroups(document.value, file).apps
 }
@@ -83,8 +83,8 @@ export function parseAppsAndGroups(parsedDocument: unknown, filePath: string): A
       lintSuggestion,
     )
   const groups = groupDefinitions.map(readGroupSettings)
-  const stray = groups.find(({ dependencies = [] }) => dependencies.some(id => !appIdSchema.safeParse(id).success))
-  if (stray) throw usageError(`A dependency of ${stray.id} in ${filePath} is no id.`)
+  const badGroup = groups.find(({ dependencies = [] }) => dependencies.some(id => !appIdSchema.safeParse(id).success))
+  if (badGroup) throw usageError(`A dependency of ${badGroup.id} in ${filePath} is no id.`)
   const apps = appDefinitions.map(definition => {
     const { data } = appDefinitionSchema.safeParse(toDefinitionWithAbsoluteIds(definition))
     if (!data) throw usageError(`${definition.id} in ${filePath} has a value that JSON does not know.`, lintSuggestion)
@@ -97,11 +97,11 @@ export function parseAppsAndGroups(parsedDocument: unknown, filePath: string): A
  * Returns the install options, which Cosmos has stored in the app since DC/OS 1.10.
  * @throws DcosctlError REFUSED
  */
-function readStoredOptions(app: AppDefinition): Secret {
-  const optionsJson = Buffer.from(getAppLabel(app, 'DCOS_PACKAGE_OPTIONS') ?? '', 'base64').toString()
+function readStoredOptions(appDefinition: AppDefinition): Secret {
+  const optionsJson = Buffer.from(getAppLabel(appDefinition, 'DCOS_PACKAGE_OPTIONS') ?? '', 'base64').toString()
   if (isObject(tryParseJson(optionsJson))) return new Secret(optionsJson)
   throw refusedError(
-    `${app.id} has no stored options. The package's defaults would replace your settings.`,
+    `${appDefinition.id} has no stored options. The package's defaults would replace your settings.`,
     suggest`give the JSON file that you installed it with, or one with {} if you used none:  --options FILE`,
   )
 }
@@ -128,14 +128,14 @@ export async function renderAppFromPackage(
 ): Promise<{ readonly definition: AppDefinition; readonly source: CosmosPackageSource; readonly options: Secret }> {
   const options = optionsPath === undefined ? readStoredOptions(liveApp) : await readOptionsFile(optionsPath)
   const definition = await renderPackageApp(createCosmosClient(ctx), liveApp.id, { name, version }, options)
-  const source = {
+  const packageSource = {
     package: { name, version },
     // Hash only the package definition, not the whole app: the template is public, so the app's digest would let people
     // guess passwords.
     sha256: sha256Hex(Buffer.from(getAppLabel(definition, 'DCOS_PACKAGE_DEFINITION') ?? '')),
     options: optionsPath === undefined ? null : { file: optionsPath, sha256: sha256Hex(Buffer.from(options.reveal())) },
   }
-  return { definition, source, options }
+  return { definition, source: packageSource, options }
 }
 
 export const formatPackageNameAndVersion = ({ name, version }: CosmosPackageSource['package']): string =>

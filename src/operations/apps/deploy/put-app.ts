@@ -28,9 +28,9 @@ type PutApp = ActionOf<'put-app'>
 export const putAppHandler: ActionHandler<'put-app'> = {
   async probe(action, ctx) {
     const { kind, id, was, after } = action
-    const { current, differs, underWay } = await readState(action, ctx)
-    if (differs.length === 0) return underWay.length > 0 ? 'under-way' : 'in-place'
-    if (isHalfDone(current, differs)) return underWay.length > 0 ? 'under-way' : 'absent'
+    const { current, changedFields, underWay } = await readState(action, ctx)
+    if (changedFields.length === 0) return underWay.length > 0 ? 'under-way' : 'in-place'
+    if (isHalfDone(current, changedFields)) return underWay.length > 0 ? 'under-way' : 'absent'
     const isExpected =
       after === undefined ? getDefinitionVersion(current) === was : current && getInstanceCount(kind, current) === 0
     return isExpected ? 'absent' : { unclear: formatAppChangedSincePlanMessage(id, was, getDefinitionVersion(current)) }
@@ -39,12 +39,12 @@ export const putAppHandler: ActionHandler<'put-app'> = {
   async perform(action, ctx, stepContext) {
     const { kind, id } = action
     let appState = await readState(action, ctx)
-    if (isHalfDone(appState.current, appState.differs)) await waitForAppDeployments(ctx, action, stepContext)
+    if (isHalfDone(appState.current, appState.changedFields)) await waitForAppDeployments(ctx, action, stepContext)
     else appState = await deploy(action, ctx, stepContext)
-    if (isHalfDone(appState.current, appState.differs)) appState = await deploy(action, ctx, stepContext)
-    const { wanted, differs } = appState
-    if (differs.length > 0)
-      throw new OperationError(`${id} in Marathon differs from ${describeSource(action)}: ${differs.join(', ')}`)
+    if (isHalfDone(appState.current, appState.changedFields)) appState = await deploy(action, ctx, stepContext)
+    const { wanted, changedFields } = appState
+    if (changedFields.length > 0)
+      throw new OperationError(`${id} in Marathon differs from ${describeSource(action)}: ${changedFields.join(', ')}`)
     return `${id} matches ${describeSource(action)}, instances: ${getInstanceCount(kind, wanted)}`
   },
 }
@@ -55,9 +55,9 @@ const isHalfDone = (liveApp: AppDefinition | undefined, changedFields: readonly 
 
 /** Deploys the definition if it differs, and returns the state afterwards. */
 async function deploy(action: PutApp, ctx: ClusterContext, stepContext: StepContext): ReturnType<typeof readState> {
-  const { marathon, settings, wanted, current, differs } = await readState(action, ctx)
+  const { marathon, settings, wanted, current, changedFields } = await readState(action, ctx)
   let deploymentId: string | undefined
-  if (differs.length > 0) {
+  if (changedFields.length > 0) {
     const definition = await buildDefinitionToSend(action, marathon, wanted)
     deploymentId = await createOrReplaceAppOrPod(marathon, action.kind, definition, current, settings)
   }
@@ -99,19 +99,19 @@ export async function rollBackStalledDeploymentAndThrow(
     throw error
   const { marathon } = await findMarathonLeader(ctx)
   await rollBackDeployment(marathon, deploymentId)
-  throw new OperationError(`${error.saw}. Marathon rolls it back`)
+  throw new OperationError(`${error.progressMessage}. Marathon rolls it back`)
 }
 
 async function readState({ kind, id, source }: PutApp, ctx: ClusterContext) {
   const { marathon } = await findMarathonLeader(ctx)
-  const [{ definition: wanted }, current, underWay, settings] = await Promise.all([
+  const [{ definition: desiredApp }, liveApp, underWay, settings] = await Promise.all([
     loadDesiredApp(ctx, source, kind, id),
     fetchCurrentDefinition(marathon, kind, id),
     findDeploymentsAffecting(marathon, kind, id),
     fetchMarathonSettingsForApp(marathon, id),
   ])
-  const changedFields = current ? diffDefinitionFields(kind, wanted, current, settings) : ['it is not there']
-  return { marathon, settings, wanted, current, differs: changedFields, underWay }
+  const changedFields = liveApp ? diffDefinitionFields(kind, desiredApp, liveApp, settings) : ['it is not there']
+  return { marathon, settings, wanted: desiredApp, current: liveApp, changedFields, underWay }
 }
 
 /** Returns Marathon's version of a definition, which changes with every update. */

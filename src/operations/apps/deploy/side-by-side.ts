@@ -14,8 +14,8 @@ import { getServicePorts } from '../../../clients/marathon/rules/networks.ts'
 export const blueGreenReplacedVersionLabel = 'DCOSCTL_REPLACES'
 
 export function getAppLabel({ labels }: AppDefinition, labelKey: string): string | undefined {
-  const value = isObject(labels) ? labels[labelKey] : undefined
-  return typeof value === 'string' ? value : undefined
+  const labelValue = isObject(labels) ? labels[labelKey] : undefined
+  return typeof labelValue === 'string' ? labelValue : undefined
 }
 
 /**
@@ -96,7 +96,7 @@ export function findBlueGreenObstacle(
   const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = desiredSpec
   const group = getAppLabel(liveSpec, groupLabel)
   const other = allApps.find(({ id, definition }) => id !== liveApp.id && getAppLabel(definition, groupLabel) === group)
-  const mapped = isObject(container) ? asObjectList(container.portMappings) : []
+  const mappings = isObject(container) ? asObjectList(container.portMappings) : []
   const liveCount = getInstanceCount('app', liveSpec)
   const after = getInstanceCount('app', desiredSpec)
   if (desiredApp.kind === 'pod') return 'Marathon-LB does not serve pods'
@@ -113,7 +113,7 @@ export function findBlueGreenObstacle(
   if (isObject(residency)) return 'its persistent volumes stay with the old version'
   if (asObjectList(networks).some(({ mode }) => mode === 'container'))
     return "its instances have their own IP addresses, so dcosctl can't find them in Marathon-LB"
-  if (mapped.some(({ hostPort }) => isFixed(hostPort)) || (requirePorts === true && hasFixedPort(portDefinitions)))
+  if (mappings.some(({ hostPort }) => isFixed(hostPort)) || (requirePorts === true && hasFixedPort(portDefinitions)))
     return "it uses a fixed port on the agent, so the new version can't run beside the old one"
   if (after < liveCount) return `the file has fewer instances (${after}) than run now (${liveCount}). Scale it first`
   return undefined
@@ -123,8 +123,8 @@ export function findBlueGreenObstacle(
 const isServed = ({ labels }: AppDefinition): boolean =>
   isObject(labels) && Object.keys(labels).some(labelKey => /^HAPROXY_(\d+_)?GROUP$/.test(labelKey))
 
-const asObjectList = (list: unknown): readonly Readonly<Record<string, unknown>>[] =>
-  Array.isArray(list) ? list.filter(isObject) : []
+const asObjectList = (maybeArray: unknown): readonly Readonly<Record<string, unknown>>[] =>
+  Array.isArray(maybeArray) ? maybeArray.filter(isObject) : []
 
 const isFixed = (port: unknown): boolean => typeof port === 'number' && port !== 0
 

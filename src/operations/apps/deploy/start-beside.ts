@@ -19,11 +19,11 @@ import { buildTemporaryBlueGreenDefinition, labelAsNewerForMarathonLb } from './
 export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
   async probe(action, ctx) {
     const { id, beside, was } = action
-    const { settings, old, current, wanted, underWay } = await readState(action, ctx)
+    const { settings, old, current, desiredSpec, underWay } = await readState(action, ctx)
     if (getDefinitionVersion(old) !== was)
       return { unclear: formatAppChangedSincePlanMessage(beside, was, getDefinitionVersion(old)) }
     if (!current) return underWay.length > 0 ? 'under-way' : 'absent'
-    const changedFields = diffDefinitionFields('app', wanted, current, settings)
+    const changedFields = diffDefinitionFields('app', desiredSpec, current, settings)
     if (changedFields.length > 0)
       return { unclear: `${id} is there already, and differs from the file: ${changedFields.join(', ')}` }
     return underWay.length > 0 ? 'under-way' : 'in-place'
@@ -31,10 +31,10 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
 
   async perform(action, ctx, stepContext) {
     const { id, beside } = action
-    const { marathon, settings, old, current, wanted, underWay } = await readState(action, ctx)
+    const { marathon, settings, old, current, desiredSpec, underWay } = await readState(action, ctx)
     let deploymentId: string | undefined
     if (!current && underWay.length === 0) {
-      const definition = labelAsNewerForMarathonLb(wanted, old, new Date())
+      const definition = labelAsNewerForMarathonLb(desiredSpec, old, new Date())
       deploymentId = await createOrReplaceAppOrPod(marathon, 'app', definition, undefined, settings)
     }
     if (deploymentId) stepContext.log(`deployment ${deploymentId}`)
@@ -49,15 +49,15 @@ export const startNewVersionBesideOldHandler: ActionHandler<'start-beside'> = {
 
 async function readState({ id, beside, instances, was, source }: ActionOf<'start-beside'>, ctx: ClusterContext) {
   const { marathon } = await findMarathonLeader(ctx)
-  const [{ definition }, old, current, underWay, settings] = await Promise.all([
+  const [{ definition }, oldApp, newVersionApp, deploymentIds, settings] = await Promise.all([
     loadDesiredApp(ctx, source, 'app', beside),
     fetchCurrentDefinition(marathon, 'app', beside),
     fetchCurrentDefinition(marathon, 'app', id),
     findDeploymentsAffecting(marathon, 'app', id),
     fetchMarathonSettingsForApp(marathon, id),
   ])
-  if (!old) throw new OperationError(`${beside} is not there any more`)
+  if (!oldApp) throw new OperationError(`${beside} is not there any more`)
   const normalizedSpec = normalizeDefinition('app', definition, settings)
-  const desiredSpec = buildTemporaryBlueGreenDefinition(normalizedSpec, old, { id, instances, oldVersion: was })
-  return { marathon, settings, old, current, underWay, wanted: desiredSpec }
+  const desiredSpec = buildTemporaryBlueGreenDefinition(normalizedSpec, oldApp, { id, instances, oldVersion: was })
+  return { marathon, settings, old: oldApp, current: newVersionApp, underWay: deploymentIds, desiredSpec }
 }

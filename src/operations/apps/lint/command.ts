@@ -51,7 +51,7 @@ interface Options {
   /** The path of an extra exceptions file, used in addition to those next to the definitions. */
   readonly exceptions?: string | undefined
   readonly fix?: boolean
-  readonly cluster?: LiveMarathonAndAgents
+  readonly liveCluster?: LiveMarathonAndAgents
 }
 
 /**
@@ -60,7 +60,7 @@ interface Options {
  */
 export async function lintAppFiles(
   paths: readonly string[],
-  { exceptions, fix = false, cluster }: Options = {},
+  { exceptions, fix = false, liveCluster }: Options = {},
 ): Promise<Result> {
   if (paths.length === 0)
     throw usageError(
@@ -72,7 +72,7 @@ export async function lintAppFiles(
   for await (const source of readLintSources(paths, await readLintExceptions(exceptions))) {
     if ('says' in source) fileResults.push(reportUnparsableFile(source))
     else if (isEmptyDefinitionFile(source)) fileResults.push(reportEmptyFile(source.file))
-    else fileResults.push(lintDefinitions(fix ? await fixFile(source) : source, source.exceptions, cluster))
+    else fileResults.push(lintDefinitions(fix ? await fixFile(source) : source, source.exceptions, liveCluster))
   }
   const mergedResult = merge(fileResults)
   const emptyFiles = mergedResult.findings.filter(({ rule }) => rule === emptyFileRule.id).map(({ file }) => file)
@@ -107,12 +107,12 @@ export async function lintAgainstCluster(
   { exceptions }: Pick<Options, 'exceptions'> = {},
 ): Promise<Result> {
   const lintExceptions = await readLintExceptions(exceptions)
-  const cluster = await fetchLiveMarathonAndAgents(ctx)
-  if (paths.length > 0) return lintAppFiles(paths, { exceptions, cluster })
+  const liveCluster = await fetchLiveMarathonAndAgents(ctx)
+  if (paths.length > 0) return lintAppFiles(paths, { exceptions, liveCluster })
   // Apps that already run together can't conflict, so lint each one alone.
   return merge(
-    cluster.apps.map(app =>
-      lintDefinitions(runningAppToLintSource(app), lintExceptions, { ...cluster, apps: [app], groups: [] }),
+    liveCluster.apps.map(app =>
+      lintDefinitions(runningAppToLintSource(app), lintExceptions, { ...liveCluster, apps: [app], groups: [] }),
     ),
   )
 }
@@ -130,13 +130,13 @@ export function lintFindingsError(findings: readonly LintFinding[], minSeverity:
 }
 
 /** Returns a lint rule's id, severity and explanation. @throws DcosctlError USAGE if there is no such rule */
-export function explainLintRule(id: string): LintRuleInfo {
-  const matchingRule = allLintRules.find(rule => rule.id === id)
+export function explainLintRule(ruleId: string): LintRuleInfo {
+  const matchingRule = allLintRules.find(rule => rule.id === ruleId)
   if (matchingRule) return { id: matchingRule.id, severity: matchingRule.severity, why: matchingRule.why }
   const ruleIds = allLintRules.map(rule => rule.id)
-  const closestId = findClosestWord(id, ruleIds)
+  const closestId = findClosestWord(ruleId, ruleIds)
   throw usageError(
-    `There is no rule ${id}.`,
+    `There is no rule ${ruleId}.`,
     ...(closestId === undefined ? [] : [suggest`did you mean this?  dcosctl apps lint --explain ${closestId}`]),
     `one of: ${ruleIds.join(', ')}`,
   )
@@ -167,16 +167,16 @@ async function* readLintSources(
  * Returns a function that looks up the lint exceptions of a folder and its parents, up to the path that the user named.
  * A file that somebody else put higher up must not hide findings.
  */
-function createExceptionsLookup(named: string): (folder: string) => Promise<LintExceptions> {
-  const cache = new Map<string, LintExceptions>()
+function createExceptionsLookup(namedPath: string): (folder: string) => Promise<LintExceptions> {
+  const exceptionsByFolder = new Map<string, LintExceptions>()
   const findExceptions = async (folder: string): Promise<LintExceptions> => {
-    const cachedExceptions = cache.get(folder)
+    const cachedExceptions = exceptionsByFolder.get(folder)
     if (cachedExceptions) return cachedExceptions
     const ownExceptions = await readFolderExceptions(folder)
     // Stop at the path that the user named. The relative path is `..` if `named` is a file in this folder.
-    const isTop = ['', '..'].includes(relative(named, folder))
+    const isTop = ['', '..'].includes(relative(namedPath, folder))
     const exceptions = isTop ? ownExceptions : mergeLintExceptions(ownExceptions, await findExceptions(dirname(folder)))
-    cache.set(folder, exceptions)
+    exceptionsByFolder.set(folder, exceptions)
     return exceptions
   }
   return findExceptions

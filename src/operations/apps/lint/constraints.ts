@@ -124,16 +124,16 @@ export function matchRegexWithTimeout(
   agentValues: readonly string[],
   agents: Agents,
 ): ReadonlySet<string> | undefined {
-  const slow = slowPatternsByAgents.get(agents) ?? new Set()
-  if (slow.has(pattern.source) || slow.size >= maxSlowPatterns) return undefined
-  const found = new Set<string>()
-  Object.assign(job, { pattern, names: new Set(agentValues), found })
+  const timedOutPatterns = slowPatternsByAgents.get(agents) ?? new Set()
+  if (timedOutPatterns.has(pattern.source) || timedOutPatterns.size >= maxSlowPatterns) return undefined
+  const matchingValues = new Set<string>()
+  Object.assign(job, { pattern, names: new Set(agentValues), found: matchingValues })
   try {
     script.runInContext(context, { timeout: matchTimeoutMs })
-    return found
+    return matchingValues
   } catch (error) {
     if (!hasErrorCode(error, 'ERR_SCRIPT_EXECUTION_TIMEOUT')) throw error
-    slowPatternsByAgents.set(agents, slow.add(pattern.source))
+    slowPatternsByAgents.set(agents, timedOutPatterns.add(pattern.source))
     return undefined
   }
 }

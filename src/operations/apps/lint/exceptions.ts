@@ -38,7 +38,7 @@ export function parseLintExceptions(text: string, path: string): LintExceptions 
   const sizeProblem = findYamlTooLargeProblem(text)
   if (sizeProblem !== undefined) throw refuse(1, sizeProblem)
   const document = parseYamlWithLocations(text)
-  if ('mistakes' in document) throw refuse(document.mistakes[0]?.line ?? 1, document.mistakes[0]?.says ?? 'it is empty')
+  if ('problems' in document) throw refuse(document.problems[0]?.line ?? 1, document.problems[0]?.says ?? 'it is empty')
   if (document.value === null) throw refuse(1, 'it is empty')
   const schemaResult = exceptionsSchema.safeParse(document.value)
   if (!schemaResult.success) {

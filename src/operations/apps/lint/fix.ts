@@ -9,32 +9,32 @@ export interface LintFix {
   readonly name?: string
   readonly value?: unknown
   /** True if the fix quotes the value exactly as it is written, so that 1.10 becomes "1.10", not "1.1". */
-  readonly isQuoted?: true
+  readonly quotesValue?: true
 }
 
 /** Returns the fixed file, or undefined if a fix would change anything else, as happens with YAML anchors. */
 export function applyLintFixes(source: DefinitionFile, fixes: readonly LintFix[]): DefinitionFile | undefined {
   const { file, text, encoding } = source
-  const resolvedFixes = fixes.map(fix => (fix.isQuoted ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
+  const resolvedFixes = fixes.map(fix => (fix.quotesValue ? { ...fix, value: getLiteralAt(source, fix.path) } : fix))
   const edits = resolvedFixes.flatMap(({ path, name, value }) => {
     const nameRange = source.nameRangeOf(path)
     const valueRange = source.rangeOf(path)
     return [
-      ...(name !== undefined && nameRange ? [{ range: nameRange, by: name }] : []),
-      ...(value !== undefined && valueRange ? [{ range: valueRange, by: value }] : []),
+      ...(name !== undefined && nameRange ? [{ range: nameRange, replacement: name }] : []),
+      ...(value !== undefined && valueRange ? [{ range: valueRange, replacement: value }] : []),
     ]
   })
   const textPieces: string[] = []
-  let offset = 0
-  for (const { range, by } of edits.toSorted((a, b) => a.range[0] - b.range[0])) {
-    textPieces.push(text.slice(offset, range[0]), JSON.stringify(by))
-    offset = range[1]
+  let copiedUpTo = 0
+  for (const { range, replacement } of edits.toSorted((a, b) => a.range[0] - b.range[0])) {
+    textPieces.push(text.slice(copiedUpTo, range[0]), JSON.stringify(replacement))
+    copiedUpTo = range[1]
   }
-  const fixedText = [...textPieces, text.slice(offset)].join('')
-  const document = parseDefinitions(file, fixedText)
-  if ('mistakes' in document || !isDeepStrictEqual(deepCopy(document.value), withFixes(source.value, resolvedFixes)))
+  const fixedText = [...textPieces, text.slice(copiedUpTo)].join('')
+  const reparsed = parseDefinitions(file, fixedText)
+  if ('problems' in reparsed || !isDeepStrictEqual(deepCopy(reparsed.value), withFixes(source.value, resolvedFixes)))
     return undefined
-  return { file, text: fixedText, encoding, ...document }
+  return { file, text: fixedText, encoding, ...reparsed }
 }
 
 /** Returns the source text of a number or boolean; undefined for anything else, such as an anchor. */

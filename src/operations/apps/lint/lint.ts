@@ -81,15 +81,15 @@ export function lintDefinitions(
   const findings: LintFinding[] = []
   const fixes: LintFix[] = []
   const addFinding = (
-    app: string,
+    appId: string,
     { id: rule, severity }: LintRuleInfo,
     { field, message, suggestion, fixes: problemFixes = [] }: LintProblem,
   ) => {
-    if (exceptions.allow(rule, app)) return
+    if (exceptions.allow(rule, appId)) return
     findings.push({
       rule,
       severity,
-      app,
+      app: appId,
       file: source.file,
       line: source.lineOf(field.path),
       path: formatValuePath(field.path),

@@ -22,14 +22,14 @@ export function* findMarathonValidationIssues(
   cluster: LiveMarathonAndAgents | undefined,
 ): Iterable<LocatedValidationIssue> {
   const appDefinitions = definitions.filter(definition => definition.kind !== 'group')
-  const groupBodies = definitions.filter(definition => definition.kind === 'group')
-  const groupSettings = groupBodies.map(readGroupSettings)
+  const groupDefinitions = definitions.filter(definition => definition.kind === 'group')
+  const groupSettings = groupDefinitions.map(readGroupSettings)
   const settings = withEnforceRoleOfGroups(cluster?.settings ?? defaultMarathonSettings, groupSettings)
   // Skip group validation for a GET /v2/groups response: dcosctl only extracts its apps, and nobody sends it as is.
-  const isApiResponse = groupBodies.some(({ top }) => top.at('version').isThere && top.at('pods').isThere)
+  const isApiResponse = groupDefinitions.some(({ top }) => top.at('version').isSet && top.at('pods').isSet)
   if (!isApiResponse)
-    for (const body of groupBodies)
-      yield* locateObjections(body, validateGroupDefinition(body.top.value, { settings, group: body.group }))
+    for (const group of groupDefinitions)
+      yield* locateObjections(group, validateGroupDefinition(group.top.value, { settings, groupId: group.group }))
 
   const runningById = indexRunningApps(cluster)
   const fileApps = appDefinitions
@@ -46,16 +46,16 @@ export function* findMarathonValidationIssues(
   const conflicts = Map.groupBy(findDefinitionConflicts([...otherApps, ...appsWithDependencies]), ({ id }) => id)
   for (const definition of appDefinitions) {
     const { id, top } = definition
-    const group = isApiResponse ? undefined : definition.group
-    const kind = group !== undefined && top.path.at(-2) === 'apps' ? 'app' : definition.kind
+    const groupId = isApiResponse ? undefined : definition.group
+    const kind = groupId !== undefined && top.path.at(-2) === 'apps' ? 'app' : definition.kind
     const { objections } = validateAndNormalizeDefinition(kind, top.value, {
       settings,
-      group,
+      groupId,
       before: runningById.get(id)?.definition,
     })
     // A top-level group's name is also a role, so a placeholder there leaves role checks undecided.
-    const isOpen = ({ dependsOn }: DefinitionIssue) =>
-      dependsOn !== undefined && hasTemplatePlaceholder(getAncestorGroupIds(id)[0] ?? '')
+    const isOpen = ({ setting }: DefinitionIssue) =>
+      setting !== undefined && hasTemplatePlaceholder(getAncestorGroupIds(id)[0] ?? '')
     yield* locateObjections(definition, [...objections.filter(issue => !isOpen(issue)), ...(conflicts.get(id) ?? [])])
   }
 }
@@ -105,7 +105,7 @@ function locateObjections(
   const getFieldKey = ({ path }: DefinitionIssue) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
   const malformedFields = new Set(issues.filter(({ kind }) => kind === 'malformed').map(getFieldKey))
   const placeholderFields = undecidedFields(owner, issues)
-  const isConsequence = (issue: DefinitionIssue) =>
+  const isFollowUpIssue = (issue: DefinitionIssue) =>
     !['malformed', 'unknown', 'breaks'].includes(issue.kind) &&
     (malformedFields.has(getFieldKey(issue)) || placeholderFields.has(String(issue.path[0] ?? '')))
   const isFromPlaceholder = ({ kind, at, path, reason }: LocatedValidationIssue) => {
@@ -120,5 +120,5 @@ function locateObjections(
   }
   return issues
     .map(issue => ({ ...issue, owner, at: owner.top.at(...issue.path) }))
-    .filter(issue => !isConsequence(issue) && !isFromPlaceholder(issue))
+    .filter(issue => !isFollowUpIssue(issue) && !isFromPlaceholder(issue))
 }

@@ -75,10 +75,10 @@ function sumResourcesForRoles({ resources }: AgentCapacity, roles: readonly stri
 
 /** Returns every request for this resource in the definition. One instance needs their sum. */
 export const listResourceRequests = (
-  { resources, persistentVolumes }: NormalizedAppOrPod,
+  { resourceBlocks, persistentVolumes }: NormalizedAppOrPod,
   resourceName: keyof AgentResourceAmounts,
 ): readonly DefinitionValueWithPath[] => [
-  ...resources.map(resourceBlock => resourceBlock.at(resourceName)),
+  ...resourceBlocks.map(resourceBlock => resourceBlock.at(resourceName)),
   ...(resourceName === 'disk' ? persistentVolumes.map(volume => volume.at('persistent', 'size')) : []),
 ]
 
@@ -92,14 +92,14 @@ export function sumResourceRequests(workload: NormalizedAppOrPod): AgentResource
  * True if the available amount of a resource covers the need. Compares with a tolerance, because Mesos counts in
  * thousandths (apache/mesos src/common/values.cpp).
  */
-export const isEnoughResource = (available: number, demand: number): boolean => demand < available + 0.0005
+export const isEnoughResource = (available: number, neededAmount: number): boolean => neededAmount < available + 0.0005
 
 /**
  * True if the agent's resources cover all of the app's needs. An agent that offers no CPU can run nothing, whatever the
  * app needs.
  */
-const hasEnoughResources = (available: AgentResourceAmounts, needs: AgentResourceAmounts): boolean =>
-  available.cpus > 0 && resourceNames.every(name => isEnoughResource(available[name], needs[name]))
+const hasEnoughResources = (available: AgentResourceAmounts, neededAmounts: AgentResourceAmounts): boolean =>
+  available.cpus > 0 && resourceNames.every(name => isEnoughResource(available[name], neededAmounts[name]))
 
 type Agents = readonly AgentCapacity[]
 
@@ -111,21 +111,21 @@ function memoizePerAgentList<Question, Item>(
   maxItems: number,
   computeItems: (query: Question, agents: Agents) => readonly Item[],
 ) {
-  const cacheByAgents = new WeakMap<Agents, { lists: Map<string, readonly Item[]>; items: number }>()
+  const cacheByAgents = new WeakMap<Agents, { itemsByQuery: Map<string, readonly Item[]>; itemCount: number }>()
   return (query: Question, agents: Agents): readonly Item[] => {
-    const cache = cacheByAgents.get(agents) ?? { lists: new Map(), items: 0 }
+    const cache = cacheByAgents.get(agents) ?? { itemsByQuery: new Map(), itemCount: 0 }
     cacheByAgents.set(agents, cache)
     const cacheKey = JSON.stringify(query)
-    const cachedList = cache.lists.get(cacheKey)
+    const cachedList = cache.itemsByQuery.get(cacheKey)
     if (cachedList) return cachedList
-    const items = computeItems(query, agents)
-    cache.items += items.length
-    if (cache.items > maxItems) {
-      cache.lists.clear()
-      cache.items = items.length
+    const computedItems = computeItems(query, agents)
+    cache.itemCount += computedItems.length
+    if (cache.itemCount > maxItems) {
+      cache.itemsByQuery.clear()
+      cache.itemCount = computedItems.length
     }
-    cache.lists.set(cacheKey, items)
-    return items
+    cache.itemsByQuery.set(cacheKey, computedItems)
+    return computedItems
   }
 }
 

@@ -20,12 +20,12 @@ export function formatLintReport(findings: readonly LintFinding[], workloadCount
   const findingsByHeading = Map.groupBy(findings.slice(0, maxShown), ({ file, app }) =>
     isLive(file) ? app : `${file}  ${app}`.trimEnd(),
   )
-  const sections = [...findingsByHeading].map(
+  const sectionTexts = [...findingsByHeading].map(
     ([heading, appFindings]) => `${colourize.bold(heading, useColours)}\n${findingsTable(appFindings, useColours)}\n`,
   )
   const hiddenCount = findings.length - maxShown
   const hiddenNote = hiddenCount > 0 ? [`${hiddenCount} more findings are only shown by --json.\n`] : []
-  return [...sections, ...hiddenNote, formatSummary(findings, workloadCount)].join('\n')
+  return [...sectionTexts, ...hiddenNote, formatSummary(findings, workloadCount)].join('\n')
 }
 
 function findingsTable(findings: readonly LintFinding[], useColours: boolean): string {
@@ -40,9 +40,9 @@ function findingsTable(findings: readonly LintFinding[], useColours: boolean): s
     ]
   })
   const headerRow = ['line', 'severity', 'what is wrong, and what to do']
-  const firstColumn = findings.some(({ file }) => isLive(file)) ? 1 : 0
-  const shownRows = rows.map(row => row.slice(firstColumn))
-  return formatTable(headerRow.slice(firstColumn), shownRows, [4, 8].slice(firstColumn), useColours)
+  const firstShownColumn = findings.some(({ file }) => isLive(file)) ? 1 : 0
+  const shownRows = rows.map(row => row.slice(firstShownColumn))
+  return formatTable(headerRow.slice(firstShownColumn), shownRows, [4, 8].slice(firstShownColumn), useColours)
 }
 
 function formatSummary(findings: readonly LintFinding[], workloadCount: number): string {
@@ -61,7 +61,7 @@ const toUri = (file: string): string =>
 const escapeLinks = (text: string): string => text.replaceAll('](', '\\](')
 
 /** Returns the findings in SARIF format: https://docs.oasis-open.org/sarif/sarif/v2.1.0 */
-export const toSarifReport = (findings: readonly LintFinding[], version: string): object => ({
+export const toSarifReport = (findings: readonly LintFinding[], toolVersion: string): object => ({
   $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
   version: '2.1.0',
   runs: [
@@ -69,7 +69,7 @@ export const toSarifReport = (findings: readonly LintFinding[], version: string)
       tool: {
         driver: {
           name: 'dcosctl apps lint',
-          version,
+          version: toolVersion,
           rules: allLintRules.map(({ id, severity, why }) => ({
             id,
             fullDescription: { text: why },

@@ -5,14 +5,14 @@ import type { AppPodOrGroupDefinition } from '../definitions.ts'
 
 export interface AppOrPodContainer {
   /** The container's definition. For an app, this is the whole app. */
-  readonly root: DefinitionValueWithPath
+  readonly definition: DefinitionValueWithPath
   readonly image: DefinitionValueWithPath
   /** The memory limit in MB. */
-  readonly memory: DefinitionValueWithPath
+  readonly memoryMb: DefinitionValueWithPath
   /** The shell command and the arguments. */
   readonly commands: readonly DefinitionValueWithPath[]
-  readonly variables: readonly (readonly [name: string, value: DefinitionValueWithPath])[]
-  readonly artifacts: readonly DefinitionValueWithPath[]
+  readonly envVariables: readonly (readonly [name: string, value: DefinitionValueWithPath])[]
+  readonly artifactUris: readonly DefinitionValueWithPath[]
   readonly healthChecks: readonly DefinitionValueWithPath[]
 }
 
@@ -24,7 +24,7 @@ export interface NormalizedAppOrPod extends Omit<AppPodOrGroupDefinition, 'group
   readonly acceptedRoles: DefinitionValueWithPath
   readonly persistentVolumes: readonly DefinitionValueWithPath[]
   /** The parts of the definition that request `cpus`, `mem` and so on. One instance needs their sum. */
-  readonly resources: readonly DefinitionValueWithPath[]
+  readonly resourceBlocks: readonly DefinitionValueWithPath[]
   readonly containers: readonly AppOrPodContainer[]
 }
 
@@ -39,70 +39,70 @@ export interface PlacementConstraint {
 export const normalizeAppOrPod = ({ kind, id, top }: AppPodOrGroupDefinition): NormalizedAppOrPod =>
   kind === 'app' ? appToWorkload(top, id) : podToWorkload(top, id)
 
-const isPersistent = (volume: DefinitionValueWithPath): boolean => volume.at('persistent').isThere
+const isPersistent = (volume: DefinitionValueWithPath): boolean => volume.at('persistent').isSet
 
-function appToWorkload(root: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
+function appToWorkload(definition: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
   const container: AppOrPodContainer = {
-    root,
-    image: root.at('container', 'docker', 'image'),
-    memory: root.at('mem'),
-    commands: [root.at('cmd'), ...root.at('args').items],
-    variables: root.at('env').fields,
-    artifacts: [...root.at('fetch').items.map(artifact => artifact.at('uri')), ...root.at('uris').items],
-    healthChecks: root.at('healthChecks').items,
+    definition,
+    image: definition.at('container', 'docker', 'image'),
+    memoryMb: definition.at('mem'),
+    commands: [definition.at('cmd'), ...definition.at('args').items],
+    envVariables: definition.at('env').fields,
+    artifactUris: [...definition.at('fetch').items.map(artifact => artifact.at('uri')), ...definition.at('uris').items],
+    healthChecks: definition.at('healthChecks').items,
   }
-  const constraints = root.at('constraints').items.map(source => ({
-    source,
-    field: source.at(0).text ?? '',
-    operator: source.at(1).text ?? '',
-    value: source.at(2).text,
+  const constraints = definition.at('constraints').items.map(constraintValue => ({
+    source: constraintValue,
+    field: constraintValue.at(0).text ?? '',
+    operator: constraintValue.at(1).text ?? '',
+    value: constraintValue.at(2).text,
   }))
   return {
     kind: 'app',
     id,
-    top: root,
+    top: definition,
     constraints,
-    resources: [root],
+    resourceBlocks: [definition],
     containers: [container],
-    instances: root.at('instances'),
-    upgradeStrategy: root.at('upgradeStrategy'),
-    role: root.at('role'),
-    acceptedRoles: root.at('acceptedResourceRoles'),
-    persistentVolumes: root.at('container', 'volumes').items.filter(isPersistent),
+    instances: definition.at('instances'),
+    upgradeStrategy: definition.at('upgradeStrategy'),
+    role: definition.at('role'),
+    acceptedRoles: definition.at('acceptedResourceRoles'),
+    persistentVolumes: definition.at('container', 'volumes').items.filter(isPersistent),
   }
 }
 
-function podToWorkload(root: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
-  const containers = root.at('containers').items.map(
+function podToWorkload(podValue: DefinitionValueWithPath, id: string): NormalizedAppOrPod {
+  const containers = podValue.at('containers').items.map(
     (podContainer): AppOrPodContainer => ({
-      root: podContainer,
+      definition: podContainer,
       image: podContainer.at('image', 'id'),
-      memory: podContainer.at('resources', 'mem'),
+      memoryMb: podContainer.at('resources', 'mem'),
       commands: [podContainer.at('exec', 'command', 'shell'), ...podContainer.at('exec', 'command', 'argv').items],
-      variables: [...root.at('environment').fields, ...podContainer.at('environment').fields],
-      artifacts: podContainer.at('artifacts').items.map(artifact => artifact.at('uri')),
-      healthChecks: podContainer.at('healthCheck').isThere ? [podContainer.at('healthCheck')] : [],
+      envVariables: [...podValue.at('environment').fields, ...podContainer.at('environment').fields],
+      artifactUris: podContainer.at('artifacts').items.map(artifact => artifact.at('uri')),
+      healthChecks: podContainer.at('healthCheck').isSet ? [podContainer.at('healthCheck')] : [],
     }),
   )
-  const scheduling = root.at('scheduling')
+  const scheduling = podValue.at('scheduling')
   const placement = scheduling.at('placement')
-  const constraints = placement.at('constraints').items.map(source => ({
-    source,
-    field: source.at('fieldName').text ?? '',
-    operator: source.at('operator').text ?? '',
-    value: source.at('value').text,
+  const constraints = placement.at('constraints').items.map(constraintValue => ({
+    source: constraintValue,
+    field: constraintValue.at('fieldName').text ?? '',
+    operator: constraintValue.at('operator').text ?? '',
+    value: constraintValue.at('value').text,
   }))
   return {
     kind: 'pod',
     id,
-    top: root,
+    top: podValue,
     constraints,
     containers,
-    instances: root.at('scaling', 'instances'),
+    instances: podValue.at('scaling', 'instances'),
     upgradeStrategy: scheduling.at('upgrade'),
-    role: root.at('role'),
+    role: podValue.at('role'),
     acceptedRoles: placement.at('acceptedResourceRoles'),
-    resources: containers.map(container => container.root.at('resources')),
-    persistentVolumes: root.at('volumes').items.filter(isPersistent),
+    resourceBlocks: containers.map(container => container.definition.at('resources')),
+    persistentVolumes: podValue.at('volumes').items.filter(isPersistent),
   }
 }

@@ -5,39 +5,39 @@ import type { SettingChange } from '../../../plan/member-actions.ts'
 
 interface PeerRule {
   canFollow(followerSettings: ZooSettings, leaderSettings: ZooSettings): boolean
-  readonly subject: string
+  readonly disputedTopic: string
   readonly suggestion: string
 }
 
-const isOn = (settings: ZooSettings, key: string): boolean => settings.get(key)?.toLowerCase() === 'true'
+const isOn = (settings: ZooSettings, settingKey: string): boolean => settings.get(settingKey)?.toLowerCase() === 'true'
 const getTickMs = (settings: ZooSettings): number => Number(settings.get('tickTime') ?? 3000)
 
 const peerRules: readonly PeerRule[] = [
   {
-    subject: 'TLS',
-    canFollow: (follower, leader) =>
-      isOn(leader, 'portUnification') || isOn(follower, 'sslQuorum') === isOn(leader, 'sslQuorum'),
+    disputedTopic: 'TLS',
+    canFollow: (followerSettings, leader) =>
+      isOn(leader, 'portUnification') || isOn(followerSettings, 'sslQuorum') === isOn(leader, 'sslQuorum'),
     suggestion: 'take three runs on all members: set portUnification=true, change sslQuorum, unset portUnification',
   },
   {
-    subject: 'SASL',
-    canFollow: (follower, leader) =>
-      isOn(follower, 'quorum.auth.learnerRequireSasl')
-        ? isOn(leader, 'quorum.auth.enableSasl')
-        : !isOn(leader, 'quorum.auth.serverRequireSasl'),
+    disputedTopic: 'SASL',
+    canFollow: (followerSettings, leaderSettings) =>
+      isOn(followerSettings, 'quorum.auth.learnerRequireSasl')
+        ? isOn(leaderSettings, 'quorum.auth.enableSasl')
+        : !isOn(leaderSettings, 'quorum.auth.serverRequireSasl'),
     suggestion:
       'take one run on all members for each of quorum.auth.enableSasl, .learnerRequireSasl and .serverRequireSasl, and the reverse order to turn them off',
   },
   {
-    subject: 'the election',
+    disputedTopic: 'the election',
     canFollow: (follower, leader) => (follower.get('electionAlg') ?? '3') === (leader.get('electionAlg') ?? '3'),
     suggestion: 'to change electionAlg, stop all members and edit their files',
   },
   {
-    subject: 'time limits',
+    disputedTopic: 'time limits',
     // A leader pings twice a tick, and a follower gives up after syncLimit of its own ticks.
-    canFollow: (follower, leader) =>
-      getTickMs(leader) <= getTickMs(follower) * Number(follower.get('syncLimit') ?? Number.POSITIVE_INFINITY),
+    canFollow: (follower, leaderSettings) =>
+      getTickMs(leaderSettings) <= getTickMs(follower) * Number(follower.get('syncLimit') ?? Number.POSITIVE_INFINITY),
     suggestion: 'change tickTime in smaller steps, or raise syncLimit first',
   },
 ]

@@ -17,12 +17,12 @@ export async function planDataMove(
   ctx: ClusterContext,
   node: NodeName,
   currentSettings: ZooSettings,
-  wanted: WantedSettings,
+  desired: WantedSettings,
 ): Promise<DataMove | undefined> {
   const { dataDir, dataLogDir = dataDir, runAs: user, config, unit = '' } = getEnsembleMember(ctx, node)
-  const newDataDir = wanted.get('dataDir') ?? dataDir
-  const keepsLogDir = currentSettings.has('dataLogDir') && !wanted.has('dataLogDir')
-  const to = { dataDir: newDataDir, dataLogDir: keepsLogDir ? dataLogDir : (wanted.get('dataLogDir') ?? newDataDir) }
+  const newDataDir = desired.get('dataDir') ?? dataDir
+  const keepsLogDir = currentSettings.has('dataLogDir') && !desired.has('dataLogDir')
+  const to = { dataDir: newDataDir, dataLogDir: keepsLogDir ? dataLogDir : (desired.get('dataLogDir') ?? newDataDir) }
   if (to.dataDir === dataDir && to.dataLogDir === dataLogDir) return undefined
   const host = await ctx.hosts.host(node)
   const folderMoves = [

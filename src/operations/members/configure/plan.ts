@@ -53,7 +53,7 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
   )
   const plan = await planChanges(ctx, memberChanges, {
     notes: [...warnings.map(changeNote), ...(reason ? [`Reason: ${reason}`] : [])],
-    accept: createRiskAcceptanceChecker(flags, userName),
+    acceptRisk: createRiskAcceptanceChecker(flags, userName),
     wantsBackup: true,
   })
   return { ...plan, reportNotes: [...(plan.reportNotes ?? []), ...warnings] }
@@ -62,7 +62,7 @@ export async function planConfigure(ctx: ClusterContext, flags: ConfigureFlags, 
 async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: WantedSettings): Promise<MemberChanges> {
   const diskSettings = await fetchSettings(ctx, node)
   const changes = [...wanted]
-    .map(([key, to]) => ({ key, from: diskSettings.get(key) ?? null, to }))
+    .map(([key, newValue]) => ({ key, from: diskSettings.get(key) ?? null, to: newValue }))
     .filter(({ from, to }) => from !== to)
   const usesTlsPort = Number(diskSettings.get('secureClientPort')) === getEnsembleMember(ctx, node).clientPort
   for (const { key, from } of changes) {
@@ -76,8 +76,8 @@ async function compareWithDisk(ctx: ClusterContext, node: NodeName, wanted: Want
         suggest`edit it by hand, then:  dcosctl node restart ${node} --reason '…'`,
       )
   }
-  const move = await planDataMove(ctx, node, diskSettings, wanted)
-  return { node, changes, ...(move && { move }) }
+  const dataMove = await planDataMove(ctx, node, diskSettings, wanted)
+  return { node, changes, ...(dataMove && { move: dataMove }) }
 }
 
 /** @throws DcosctlError REFUSED */
@@ -86,15 +86,15 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
   const originalPlan = parsePlan(state.plan)
   if (originalPlan.cluster.id !== ctx.file.cluster.id) throw refusedError(`Run ${run} belongs to another ensemble.`)
   addChangingMembers(ctx, originalPlan)
-  const begunActions = listSteps(originalPlan).flatMap(({ id, action }) =>
+  const startedActions = listSteps(originalPlan).flatMap(({ id, action }) =>
     action.do === 'configure-member' && steps.get(id)?.is !== 'not-started' ? action : [],
   )
   const reverseChanges = await Promise.all(
-    begunActions.map(async ({ node, changes, move }) => {
-      const foreignEdits = listForeignEdits(await fetchSettings(ctx, node), changes)
-      if (foreignEdits.length > 0)
+    startedActions.map(async ({ node, changes, move }) => {
+      const unexpectedValues = listForeignEdits(await fetchSettings(ctx, node), changes)
+      if (unexpectedValues.length > 0)
         throw refusedError(
-          `The settings of ${node} have changed since run ${run}: ${formatFullList(foreignEdits)}.`,
+          `The settings of ${node} have changed since run ${run}: ${formatFullList(unexpectedValues)}.`,
           suggest`roll back the later run first; see:  dcosctl run list`,
         )
       // Even if somebody has put the old file back, the server may still run with the new values.
@@ -113,7 +113,7 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
     )
   const rollbackPlan = await planChanges(ctx, reverseChanges, {
     notes: isRunOpen ? [`Run ${run} is abandoned first.`] : [],
-    accept: createRiskAcceptanceChecker({ accepted: originalPlan.accepted }, userName),
+    acceptRisk: createRiskAcceptanceChecker({ accepted: originalPlan.accepted }, userName),
     wantsBackup: false,
   })
   return { ...rollbackPlan, title: `Roll back the settings of run ${run}` }
@@ -121,33 +121,33 @@ export async function planSettingsRollback(ctx: ClusterContext, state: RunState,
 
 interface ChangeOptions {
   readonly notes: readonly Note[]
-  readonly accept: RiskAcceptanceChecker
+  readonly acceptRisk: RiskAcceptanceChecker
   readonly wantsBackup: boolean
 }
 
 async function planChanges(
   ctx: ClusterContext,
   memberChanges: readonly MemberChanges[],
-  { notes, accept, wantsBackup }: ChangeOptions,
+  { notes, acceptRisk, wantsBackup }: ChangeOptions,
 ): Promise<DcosPlan> {
-  const getChanges = (node: NodeName) => memberChanges.find(member => member.node === node)?.changes ?? []
+  const getNodeChanges = (node: NodeName) => memberChanges.find(member => member.node === node)?.changes ?? []
   const consequenceNotes = listConsequences(memberChanges.flatMap(({ changes }) => changes))
   const allMembers = await sortMembersByRole(ctx, listMasterNames(ctx))
   // While a member can't be reached, the gates let none stop that serves.
   const brokenRules = listBrokenPeerRules(
-    [...(ctx.setupAtLogin ?? [])].map(([node, { settings }]) => ({ settings, changes: getChanges(node) })),
+    [...(ctx.setupAtLogin ?? [])].map(([node, { settings }]) => ({ settings, changes: getNodeChanges(node) })),
   )
   if (brokenRules.length > 0)
     throw refusedError(
-      `Changed and unchanged members would disagree on ${formatFullList(brokenRules.map(({ subject }) => subject))}, and could not form a quorum.`,
+      `Changed and unchanged members would disagree on ${formatFullList(brokenRules.map(({ disputedTopic }) => disputedTopic))}, and could not form a quorum.`,
       ...brokenRules.map(({ suggestion }) => suggestion),
     )
-  const changedMembers = allMembers.filter(({ node }) => getChanges(node).length > 0)
+  const changedMembers = allMembers.filter(({ node }) => getNodeChanges(node).length > 0)
   const changedNodes = changedMembers.map(({ node }) => node)
   const servingNodes = changedMembers.filter(isServing).map(({ node }) => node)
   // A setting may be what brings a member back, and a backup must not delay that.
   const takesBackup = wantsBackup && changedNodes.length > 0 && allMembers.every(isServing)
-  const repairOptions = await getRepairOptions(ctx, changedNodes, accept)
+  const repairOptions = await getRepairOptions(ctx, changedNodes, acceptRisk)
   const plan = buildConfigurePlan(
     changedNodes.flatMap(node => memberChanges.filter(member => member.node === node)),
     {
@@ -162,6 +162,6 @@ async function planChanges(
       ],
     },
   )
-  const timedPlan = await addMemberTimeEstimate(await prepareClusterFileEdits(ctx, plan), repairOptions)
-  return takesBackup ? addSigningKeyNoteToPlan(ctx, timedPlan) : timedPlan
+  const planWithEstimates = await addMemberTimeEstimate(await prepareClusterFileEdits(ctx, plan), repairOptions)
+  return takesBackup ? addSigningKeyNoteToPlan(ctx, planWithEstimates) : planWithEstimates
 }

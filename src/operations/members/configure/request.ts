@@ -31,27 +31,27 @@ const valueRules = [
   { keys: yesOrNoKeys, pattern: /^(yes|no)$/, wanted: 'yes or no' },
 ]
 
-function findProblem(key: string, value: string | null): string | undefined {
+function findProblem(settingKey: string, settingValue: string | null): string | undefined {
   // Two assignments may have been typed as one.
-  if (/(passw(or)?d|secret|token|superDigest)\s*=/i.test(`${key}=${value}`))
+  if (/(passw(or)?d|secret|token|superDigest)\s*=/i.test(`${settingKey}=${settingValue}`))
     return 'has a secret, which plans and journals must not hold. Write it into zoo.cfg yourself'
-  const [, refusal] = refusedKeys.find(([keyPattern]) => keyPattern.test(key)) ?? []
-  if (key === 'dataDir' && value === null) return "can't be removed"
+  const [, refusalReason] = refusedKeys.find(([keyPattern]) => keyPattern.test(settingKey)) ?? []
+  if (settingKey === 'dataDir' && settingValue === null) return "can't be removed"
   if (
-    isDataFolderKey(key) &&
-    value !== null &&
-    (!nodePathSchema.safeParse(value).success || value.includes('/version-2'))
+    isDataFolderKey(settingKey) &&
+    settingValue !== null &&
+    (!nodePathSchema.safeParse(settingValue).success || settingValue.includes('/version-2'))
   )
     return 'takes an absolute path of letters, digits and ._-, without version-2 or a slash at its end'
-  if (refusal || value === null) return refusal
-  if (!settingValueSchema.safeParse(value).success) return 'takes only printable ASCII characters'
-  const brokenRule = valueRules.find(({ keys, pattern }) => keys.includes(key) && !pattern.test(value))
-  return brokenRule && `takes ${brokenRule.wanted}, not "${value}"`
+  if (refusalReason || settingValue === null) return refusalReason
+  if (!settingValueSchema.safeParse(settingValue).success) return 'takes only printable ASCII characters'
+  const brokenRule = valueRules.find(({ keys, pattern }) => keys.includes(settingKey) && !pattern.test(settingValue))
+  return brokenRule && `takes ${brokenRule.wanted}, not "${settingValue}"`
 }
 
 /** @throws DcosctlError USAGE with all that is wrong */
 export function parseWantedSettings(assignments: readonly string[], removedKeys: readonly string[]): WantedSettings {
-  const entries = [
+  const keyValuePairs = [
     ...assignments.map(assignment => {
       const [, key = '', value = ''] = /^([^=]*)=(.*)$/s.exec(assignment) ?? []
       return [key.trim(), value.trim()] as const
@@ -59,24 +59,24 @@ export function parseWantedSettings(assignments: readonly string[], removedKeys:
     ...removedKeys.map(removedKey => [removedKey, null] as const),
   ]
   // What was typed is not repeated, since it may hold a password.
-  if (entries.length === 0 || entries.some(([key]) => !settingKeySchema.safeParse(key).success))
+  if (keyValuePairs.length === 0 || keyValuePairs.some(([key]) => !settingKeySchema.safeParse(key).success))
     throw usageError(
       'Name each change as --set KEY=VALUE or --unset KEY.',
       suggest`for example:  --set autopurge.purgeInterval=1`,
     )
-  const problems = entries.flatMap(([key, value], index) => {
-    const isRepeated = entries.findIndex(([otherKey]) => otherKey === key) < index
+  const problems = keyValuePairs.flatMap(([key, value], index) => {
+    const isRepeated = keyValuePairs.findIndex(([otherKey]) => otherKey === key) < index
     const problem = isRepeated ? 'is named twice' : findProblem(key, value)
     return problem ? `${key} ${problem}.` : []
   })
   if (problems.length > 0) throw new DcosctlError('USAGE', { what: problems, state: 'Nothing was changed.', next: [] })
-  return new Map(entries)
+  return new Map(keyValuePairs)
 }
 
 export const warnOfUnknownKeys = (wantedSettings: WantedSettings): readonly string[] =>
   [...wantedSettings].flatMap(([key, value]) => {
     if (value === null || isKnownKey(key)) return []
     const closestKey = findClosestWord(key.replace(/^zookeeper\./, ''), knownKeys)
-    const typoHint = closestKey ? ` Did you mean ${closestKey}?` : ''
-    return `Warning: dcosctl does not know ${key}, and ZooKeeper ignores unknown keys.${typoHint}`
+    const typoSuggestion = closestKey ? ` Did you mean ${closestKey}?` : ''
+    return `Warning: dcosctl does not know ${key}, and ZooKeeper ignores unknown keys.${typoSuggestion}`
   })

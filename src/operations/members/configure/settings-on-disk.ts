@@ -22,8 +22,8 @@ export async function fetchSettings(ctx: ClusterContext, node: NodeName): Promis
   )
 }
 
-export async function readSettingsFile(ctx: ClusterContext, node: NodeName, path: string): Promise<ZooSettings> {
-  const scriptOptions = { runAs: { user: getEnsembleMember(ctx, node).runAs }, args: [path], timeoutMs: 30_000 }
+export async function readSettingsFile(ctx: ClusterContext, node: NodeName, zooCfgPath: string): Promise<ZooSettings> {
+  const scriptOptions = { runAs: { user: getEnsembleMember(ctx, node).runAs }, args: [zooCfgPath], timeoutMs: 30_000 }
   return parseZooCfg(
     await runScriptOrThrow(await ctx.hosts.host(node), "reading ZooKeeper's settings", 'cat "$1"', scriptOptions),
   )
@@ -36,9 +36,9 @@ export const listForeignEdits = (settings: ZooSettings, changes: readonly Settin
     .map(({ key }) => `${key} is ${settings.get(key) ?? 'not set'}`)
 
 export const memberHasSettingsCheck: GateCheck<'member-has-settings'> = async ({ node, changes }, ctx) => {
-  const wanted = 'the values of the plan'
-  const foreignEdits = listForeignEdits(await fetchSettings(ctx, node), changes)
-  if (foreignEdits.length === 0) return { well: true, saw: wanted, wanted }
-  const remedy = `see what else writes zoo.cfg on ${node}, such as Ansible or its start script, and make the change there`
-  return { well: false, saw: foreignEdits.join(', '), wanted, remedy }
+  const expectedText = 'the values of the plan'
+  const unexpectedValues = listForeignEdits(await fetchSettings(ctx, node), changes)
+  if (unexpectedValues.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
+  const suggestion = `see what else writes zoo.cfg on ${node}, such as Ansible or its start script, and make the change there`
+  return { well: false, saw: unexpectedValues.join(', '), wanted: expectedText, remedy: suggestion }
 }

@@ -27,8 +27,8 @@ interface MemberRole {
 }
 
 /** Returns the context as if the cluster file had just these members, for the checks that all rollouts share. */
-function withMembers(ctx: ClusterContext, roles: readonly MemberRole[]): ClusterContext {
-  const members = roles.map(({ name, id, isObserver }) => ({
+function withMembers(ctx: ClusterContext, memberRoles: readonly MemberRole[]): ClusterContext {
+  const members = memberRoles.map(({ name, id, isObserver }) => ({
     ...getEnsembleMember(ctx, name),
     id,
     observer: isObserver,
@@ -60,10 +60,10 @@ export const serversInSyncCheck: GateCheck<'servers-in-sync'> = ({ nodes, list }
 /** Like `withMembers`, and as if each had this list. */
 function withList(ctx: ClusterContext, serverList: ServerList): ClusterContext {
   const servers = parseZooCfgServers(parseZooCfg(formatServerList(serverList).join('\n')))
-  const setupEntries = [...(ctx.setupAtLogin ?? [])].map(
+  const nodeSetupPairs = [...(ctx.setupAtLogin ?? [])].map(
     ([node, setup]) => [node, { ...setup, servers, pendingEdit: undefined }] as const,
   )
-  return { ...withMembers(ctx, serverList), setupAtLogin: new Map(setupEntries) }
+  return { ...withMembers(ctx, serverList), setupAtLogin: new Map(nodeSetupPairs) }
 }
 
 export const serversCanElectCheck: GateCheck<'servers-can-elect'> = async (check, ctx, signal) => {
@@ -100,13 +100,13 @@ async function fetchServerStates(ctx: ClusterContext, nodes: readonly NodeName[]
   const roles = await fetchRolesAfterElection(ctx, nodes, lacksQuorum)
   const currentRoles = roles.map(({ node, role }) => ({ name: node, isObserver: role === 'observer' }))
   const members = await fetchZookeeperMembers(withMembers(ctx, currentRoles), nodes)
-  const waitingFlags = await Promise.all(
+  const isWaitingByIndex = await Promise.all(
     members.map(({ name, state }) => state === 'out' && isWaitingForQuorum(ctx, name)),
   )
   return {
     members,
     servingVoters: roles.flatMap(member => (isServing(member) && member.role !== 'observer' ? member.node : [])),
-    waitingNodes: listNames(members.filter((_, index) => waitingFlags[index])),
+    waitingNodes: listNames(members.filter((_, index) => isWaitingByIndex[index])),
   }
 }
 
@@ -125,12 +125,12 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
     ),
   ])
   if (runningStepsVerdict) return runningStepsVerdict
-  const isDown = members.some(({ name, state }) => name === node && state === 'out')
-  const expectedMembers = members.filter(({ name }) => !waitingNodes.includes(name) && !(isDown && name === node))
+  const isNodeDown = members.some(({ name, state }) => name === node && state === 'out')
+  const expectedMembers = members.filter(({ name }) => !waitingNodes.includes(name) && !(isNodeDown && name === node))
   // This also finds a leader that the plan takes for dead, since then none of these leads.
   const quorumProblem = expectedMembers.length > 0 ? findQuorumProblem(expectedMembers) : undefined
   if (quorumProblem !== undefined) return explainProblem(ctx, quorumProblem, wanted, expectedMembers)
-  if (isDown) return { well: true, saw: `${node} does not serve anyway`, wanted }
+  if (isNodeDown) return { well: true, saw: `${node} does not serve anyway`, wanted }
   if (servingVoters.includes(node) && !isOutageAccepted && !keepsQuorumWithout(lists, servingVoters, node))
     return {
       well: false,
@@ -138,8 +138,8 @@ export const serverCanStopCheck: GateCheck<'server-can-stop'> = async (
       wanted,
       remedy: suggest`after an election, they need ${node} to have their list; accept seconds of outage:  ${gateOverrideCommandTemplate}`,
     }
-  const peers = listNames(expectedMembers).filter(name => name !== node)
-  return (await checkMembersHaveSameData(ctx, node, peers, 'restart')) ?? { well: true, saw: wanted, wanted }
+  const peerNames = listNames(expectedMembers).filter(name => name !== node)
+  return (await checkMembersHaveSameData(ctx, node, peerNames, 'restart')) ?? { well: true, saw: wanted, wanted }
 }
 
 export const serverHasJoinedCheck: GateCheck<'server-has-joined'> = async ({ node, nodes, list }, ctx) => {

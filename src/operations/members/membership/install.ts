@@ -29,11 +29,11 @@ export interface DonorInstallation {
   /** Without the programs. */
   readonly copy: InstallationCopy
   /** Empty if a package has installed them. */
-  readonly programs: readonly string[]
+  readonly programPaths: readonly string[]
   /** What else its start needs and is not copied, such as Java and its agents. */
   readonly otherFiles: readonly string[]
   /** A machine that has this file has the programs. */
-  readonly jar: string
+  readonly zookeeperJarPath: string
 }
 
 const keyFilePatterns = ['*.jks', '*.p12', '*.pfx', '*.pem', '*.key', '*.keytab', '*jaas*.conf']
@@ -45,43 +45,43 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
   const { runAs: user, unit = '', config, dataDir, dataLogDir = dataDir } = member
   const { process, settings, properties = new Map<string, string>() } = await inspectMemberHost(ctx, donor)
   if (!process) throw refusedError(`${user} runs no ZooKeeper on ${donor}.`)
-  const toPath = (rawPath: string): string => resolve(process.folder, rawPath.replace(/^=?(file:)?/, ''))
+  const toPath = (rawPath: string): string => resolve(process.cwd, rawPath.replace(/^=?(file:)?/, ''))
   // Kafka has its jars in libs.
-  const home = readClassPath(process)?.home.replace(/\/libs$/, '') ?? ''
+  const installFolder = readClassPath(process)?.home.replace(/\/libs$/, '') ?? ''
   const logFolders = [...properties].flatMap(([key, value]) => (/\.logs?\.dir$/.test(key) ? toPath(value) : []))
-  const mentionedPaths = process.command
+  const commandLinePaths = process.argv
     .filter(argument => /^(-javaagent:|-D(?!.*\.(log|out|pid)$)|\/\S*\/java$)/.test(argument))
-    .flatMap(argument => argument.split(/[=:,]/).filter(part => part.startsWith('/')))
-  const { value, values } = parseKeyValues(
+    .flatMap(argument => argument.split(/[=:,]/).filter(argumentPart => argumentPart.startsWith('/')))
+  const { value, getValues } = parseKeyValues(
     await runScriptOrThrow(await ctx.hosts.host(donor), 'looking at its installation', describeScript, {
       runAs: 'root',
-      variables: { unit, config, home, user, mentioned: mentionedPaths.join('\n') },
-      args: [dataDir, dataLogDir, process.folder, ...logFolders].filter(path => path !== '/'),
+      variables: { unit, config, home: installFolder, user, mentioned: commandLinePaths.join('\n') },
+      args: [dataDir, dataLogDir, process.cwd, ...logFolders].filter(path => path !== '/'),
       timeoutMs: 60_000,
     }),
   )
-  const programs = values('program')
-  const copiedPaths = [...programs, ...values('setting'), ...values('unit')]
-  const otherFiles = values('required')
+  const programPaths = getValues('program')
+  const copiedPaths = [...programPaths, ...getValues('setting'), ...getValues('unit')]
+  const otherFiles = getValues('required')
     .map(toPath)
     .filter(path => !copiedPaths.some(copiedPath => `${path}/`.startsWith(`${copiedPath}/`)))
   const secretFiles = [...properties, ...settings].flatMap(
-    ([key, path]) => (secretFileKeyPattern.test(key) && path) || [],
+    ([settingKey, path]) => (secretFileKeyPattern.test(settingKey) && path) || [],
   )
-  const folders = [...new Set(values('folder'))].map(folderLine => {
+  const folders = [...new Set(getValues('folder'))].map(folderLine => {
     const [mode = '', owner, ...pathWords] = folderLine.split(' ')
     return { path: pathWords.join(' '), owner: owner === user ? 'user' : 'root', mode: mode.slice(-3) } as const
   })
-  const target = value('link')
+  const linkTarget = value('link')
   const copy = {
     folders: folders.toSorted((a, b) => a.path.length - b.path.length),
-    ...(target && { link: { path: home, target } }),
-    files: [...new Set(values('setting')), ...(unit ? [] : [getMemberStartScriptPath(member)])],
-    unitFiles: [...new Set(values('unit'))].filter(path => !values('setting').includes(path)),
+    ...(linkTarget && { link: { path: installFolder, target: linkTarget } }),
+    files: [...new Set(getValues('setting')), ...(unit ? [] : [getMemberStartScriptPath(member)])],
+    unitFiles: [...new Set(getValues('unit'))].filter(path => !getValues('setting').includes(path)),
     requiredFiles: [...new Set(secretFiles.map(toPath))],
   }
   const allPaths = [
-    ...programs,
+    ...programPaths,
     ...otherFiles,
     ...folders.map(({ path }) => path),
     ...copy.files,
@@ -93,7 +93,7 @@ export async function inspectDonor(ctx: ClusterContext, donor: NodeName): Promis
   const jarPath =
     value('jar') ??
     listClassPath(process).find(entry => /(zookeeper(-[\d.]+)?\.jar|(zookeeper|kafka)\/\*)$/.test(entry))
-  return { copy, programs, otherFiles, jar: jarPath ? toPath(jarPath.replace(/\*$/, '')) : config }
+  return { copy, programPaths, otherFiles, zookeeperJarPath: jarPath ? toPath(jarPath.replace(/\*$/, '')) : config }
 }
 
 export const installZookeeperHandler: ActionHandler<'install-zookeeper'> = {
@@ -119,7 +119,7 @@ export const copyInstallationHandler: ActionHandler<'copy-installation'> = {
   async perform({ node, donor, copy }, ctx, stepContext) {
     const member = getEnsembleMember(ctx, node)
     const { runAs: user, dataDir, config } = member
-    const [archive, unitArchive] = [`${dcosctlDataDirOnNode}/installation.tar`, `${dcosctlDataDirOnNode}/unit.tar`]
+    const [filesTar, unitArchivePath] = [`${dcosctlDataDirOnNode}/installation.tar`, `${dcosctlDataDirOnNode}/unit.tar`]
     const transferFiles = async (paths: readonly string[], runAs: RunAs, archivePath: string): Promise<void> => {
       const variables = { excluded: (runAs === 'root' ? [] : [...keyFilePatterns, ...copy.requiredFiles]).join('\n') }
       const packOptions = { purpose: 'packing its installation', runAs, variables, args: paths, idleTimeoutMs: 120_000 }
@@ -132,11 +132,11 @@ export const copyInstallationHandler: ActionHandler<'copy-installation'> = {
       )
     }
     if (!(await hasScriptStarted(ctx, node, stepContext))) {
-      await transferFiles(copy.files, { user }, archive)
-      await transferFiles(copy.unitFiles, 'root', unitArchive)
+      await transferFiles(copy.files, { user }, filesTar)
+      await transferFiles(copy.unitFiles, 'root', unitArchivePath)
     }
     const script = withVariables(unpackScript, {
-      ...{ user, dataDir, archive, unitArchive, unit: getServer(ctx, node).unit },
+      ...{ user, dataDir, archive: filesTar, unitArchive: unitArchivePath, unit: getServer(ctx, node).unit },
       ...{ link: copy.link?.path ?? '', linkTarget: copy.link?.target ?? '' },
       folders: copy.folders.map(({ path, owner, mode }) => `${path} ${owner} ${mode}`).join('\n'),
       files: copy.files.join('\n'),

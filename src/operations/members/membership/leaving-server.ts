@@ -35,22 +35,22 @@ export async function describeClients(ctx: ClusterContext, node: NodeName): Prom
 /** @throws DcosctlError REFUSED if the member `witness` can connect to it, or can't run the probe */
 export async function assertServerIsDead(
   ctx: ClusterContext,
-  witness: NodeName,
+  probingNode: NodeName,
   { name, host, electionPort }: ListedServer,
 ): Promise<void> {
   // Its name may be gone from DNS, while it runs on with the connections that it has.
   const targets = [...new Set([host, ctx.nodes.get(name)?.address ?? host])].map(host => ({ host, port: electionPort }))
   const options = { runAs: 'login', args: targets.map(toProbeArgument), timeoutMs: 30_000 } as const
-  const output = await runScriptOrThrow(await ctx.hosts.host(witness), 'trying its port', probePortsScript, options)
-  const outcomes = targets.map(parseHostNetwork(witness, output).getOutcome)
-  if (outcomes.includes(undefined))
+  const output = await runScriptOrThrow(await ctx.hosts.host(probingNode), 'trying its port', probePortsScript, options)
+  const probeOutcomes = targets.map(parseHostNetwork(probingNode, output).getOutcome)
+  if (probeOutcomes.includes(undefined))
     throw refusedError(
-      `dcosctl can't log in to ${name}, and ${witness} could not try whether it is dead.`,
-      `${witness} needs timeout, and a bash that has /dev/tcp`,
+      `dcosctl can't log in to ${name}, and ${probingNode} could not try whether it is dead.`,
+      `${probingNode} needs timeout, and a bash that has /dev/tcp`,
     )
-  if (outcomes.includes('open'))
+  if (probeOutcomes.includes('open'))
     throw refusedError(
-      `dcosctl can't log in to ${name}, but its ZooKeeper still answers ${witness}.`,
+      `dcosctl can't log in to ${name}, but its ZooKeeper still answers ${probingNode}.`,
       suggest`stop it yourself, or see why the login fails:  dcosctl node exec ${name} -- true`,
     )
 }

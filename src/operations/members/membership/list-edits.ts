@@ -49,7 +49,7 @@ export function listFirstStartEdits(
   donorSettings: ZooSettings,
   serverList: ServerList,
   address: string,
-  dynamicFile: string | undefined,
+  dynamicConfigPath: string | undefined,
 ): readonly string[] {
   const addressEdits = [...donorSettings].flatMap(([key, host]) =>
     /(PortAddress|\.serverAddress|\.httpHost)$/.test(key) && !isWildcardAddress(host) && !isLoopbackHost(host)
@@ -60,6 +60,6 @@ export function listFirstStartEdits(
     'peerType',
     ...addressEdits,
     ...[...donorSettings.keys()].filter(key => listKeyPattern.test(key)),
-    ...(dynamicFile ? [`dynamicConfigFile=${dynamicFile}`] : formatServerList(serverList)),
+    ...(dynamicConfigPath ? [`dynamicConfigFile=${dynamicConfigPath}`] : formatServerList(serverList)),
   ]
 }

@@ -41,7 +41,7 @@ export async function identifyMachine(ctx: ClusterContext, host: string, donor: 
   if (!hostNameSchema.safeParse(host).success)
     throw usageError(`${host} is no host name or address. A new machine gets the SSH user and the ports of ${donor}.`)
   const { port, user, jump } = getEnsembleMember(ctx, donor)
-  const pool = openOtherHost(ctx.file, { name: host, address: host, host, port, user, jump }, process.env)
+  const pool = openOtherHost(ctx.file, { name: host, address: host, host, port, user, jumpHosts: jump }, process.env)
   try {
     const machineHost = await pool.host(host)
     const [{ addresses }, hostname, resolved] = await Promise.all([
@@ -66,13 +66,13 @@ export async function identifyMachine(ctx: ClusterContext, host: string, donor: 
 async function inspectMachine(
   ctx: ClusterContext,
   node: NodeName,
-  jar = '',
+  jarPath = '',
   programPaths: readonly string[] = [],
 ): Promise<KeyValues> {
   const { dataDir, dataLogDir = dataDir, clientPort } = getEnsembleMember(ctx, node)
   const scriptOptions = {
     runAs: 'root',
-    variables: { dataDir, dataLogDir, jar, clientPort },
+    variables: { dataDir, dataLogDir, jar: jarPath, clientPort },
     args: programPaths,
     timeoutMs: 30_000,
   } as const
@@ -93,18 +93,18 @@ const emptyingSuggestion = 'if nobody needs it, stop ZooKeeper there, and rename
 export async function planNewMachine(
   ctx: ClusterContext,
   node: NodeName,
-  { copy, programs, jar, otherFiles }: DonorInstallation,
+  { copy, programPaths, zookeeperJarPath, otherFiles }: DonorInstallation,
   peerHosts: readonly string[],
-  install: InstallCommand | undefined,
+  installCommand: InstallCommand | undefined,
 ): Promise<NewMachine> {
-  const machineFacts = await inspectMachine(ctx, node, jar, programs)
+  const machineFacts = await inspectMachine(ctx, node, zookeeperJarPath, programPaths)
   const peerAddresses = await Promise.all(peerHosts.map(peerHost => resolveOnMember(ctx, node, peerHost)))
   const unresolvedHosts = peerHosts.filter((_, index) => peerAddresses[index] === undefined)
-  const missingSoftware = install
+  const missingSoftware = installCommand
     ? []
     : omitFalse(
         !machineFacts.value('java') && 'Java',
-        !machineFacts.value('jar') && programs.length === 0 && "ZooKeeper's package",
+        !machineFacts.value('jar') && programPaths.length === 0 && "ZooKeeper's package",
       )
   const signsOfUse = listSignsOfUse(machineFacts)
   const problems = omitFalse(
@@ -126,8 +126,8 @@ export async function planNewMachine(
   const requiredFiles = [...new Set([...copy.requiredFiles, ...(await listUnreadable(ctx, node, otherFiles, 'root'))])]
   return {
     node,
-    install,
-    copy: { ...copy, requiredFiles, files: [...(machineFacts.value('jar') ? [] : programs), ...copy.files] },
+    install: installCommand,
+    copy: { ...copy, requiredFiles, files: [...(machineFacts.value('jar') ? [] : programPaths), ...copy.files] },
   }
 }
 
@@ -141,12 +141,12 @@ export const machineIsEmptyCheck: GateCheck<'machine-is-empty'> = async ({ node 
 export const machineHasFilesCheck: GateCheck<'machine-has-files'> = async ({ node, paths }, ctx) => {
   const { runAs: user } = getEnsembleMember(ctx, node)
   const unreadablePaths = await listUnreadable(ctx, node, paths, { user })
-  const wanted = `files that ${user} can read`
-  if (unreadablePaths.length === 0) return { well: true, saw: wanted, wanted }
+  const expectedText = `files that ${user} can read`
+  if (unreadablePaths.length === 0) return { well: true, saw: expectedText, wanted: expectedText }
   return {
     well: false,
     saw: `${user} can't read ${formatFullList(unreadablePaths)}`,
-    wanted,
+    wanted: expectedText,
     remedy: `put them on ${node}`,
   }
 }

@@ -36,80 +36,80 @@ export interface MembershipFlags {
   readonly accept?: readonly string[] | undefined
 }
 
-interface Changes extends Pick<MembershipOptions, 'title' | 'edits' | 'newMachines'> {
-  readonly start: Omit<Membership, 'countsUnlisted'>
+interface Changes extends Pick<MembershipOptions, 'title' | 'editsByNode' | 'newMachines'> {
+  readonly initial: Omit<Membership, 'countsUnlisted'>
   readonly changes: readonly MembershipChange[]
 }
 
 /** @throws DcosctlError REFUSED */
 export async function planChanges(
   ctx: ClusterContext,
-  { roles, setups, donor }: EnsembleSurvey,
-  { start, changes, title, edits, newMachines }: Changes,
+  { memberRoles, setups, donor }: EnsembleSurvey,
+  { initial, changes, title, editsByNode, newMachines }: Changes,
   flags: MembershipFlags,
   operatorName: string,
 ): Promise<DcosPlan> {
-  const versions = roles.flatMap(({ version }) => version ?? [])
-  const isVersion34 = versions.some(countsUnlistedFollowers)
+  const zookeeperVersions = memberRoles.flatMap(({ version }) => version ?? [])
+  const isVersion34 = zookeeperVersions.some(countsUnlistedFollowers)
   // Files that are edited already have that risk, and the restarts end it.
   const isEditedByHand = changes.some(({ kind }) => kind === 'apply')
   const moves = orderMembershipChanges(
-    { ...start, canReconfig: start.canReconfig && !isVersion34, countsUnlisted: isVersion34 && !isEditedByHand },
+    { ...initial, canReconfig: initial.canReconfig && !isVersion34, countsUnlisted: isVersion34 && !isEditedByHand },
     changes,
   )
   const restartedNodes = [...setups.keys()].filter(node =>
     moves.some(({ kind, nodes }) => kind === 'restart' && nodes.includes(node)),
   )
-  const unfitVersion = restartedNodes.length > 0 && versions.find(version => !canChangeListByRestarts(version))
+  const unfitVersion = restartedNodes.length > 0 && zookeeperVersions.find(version => !canChangeListByRestarts(version))
   if (unfitVersion)
     throw refusedError(
       `ZooKeeper ${unfitVersion} can't safely get another list by restarts. That takes 3.4.14, 3.5.9, 3.6.2 or later.`,
       suggest`upgrade first; see:  dcosctl upgrade --help`,
     )
 
-  const finalList = changes.reduce(getListAfter, start.list)
-  const leavers = listNames(start.list).filter(node => !listNames(finalList).includes(node))
+  const finalServerList = changes.reduce(getListAfter, initial.list)
+  const leavers = listNames(initial.list).filter(node => !listNames(finalServerList).includes(node))
   const unreachableNodes = leavers.filter(node => !ctx.setupAtLogin?.has(node))
-  for (const server of start.list)
+  for (const server of initial.list)
     if (unreachableNodes.includes(server.name)) await assertServerIsDead(ctx, donor, server)
-  const deadLeavers = leavers.filter(node => !setups.has(node))
-  const clients = (
+  const deadLeavingNodes = leavers.filter(node => !setups.has(node))
+  const clientWarnings = (
     await Promise.all(leavers.filter(node => setups.has(node)).map(node => describeClients(ctx, node)))
   ).flat()
   const risks = omitFalse(
     moves.some(causesOutage) && {
       name: outageRisk,
       text: 'Too few servers run to keep a quorum during each restart. Clients have no service for seconds.',
-      suggestions: deadLeavers.map(
+      suggestions: deadLeavingNodes.map(
         node => suggest`to avoid that, put an empty machine at the old address, and:  dcosctl node replace ${node}`,
       ),
     },
-    clients.length > 0 && {
+    clientWarnings.length > 0 && {
       name: 'connected-clients',
-      text: `${clients.join(' ')} A client reads its connection string only once, and is lost if that names no server that stays.`,
+      text: `${clientWarnings.join(' ')} A client reads its connection string only once, and is lost if that names no server that stays.`,
       suggestions: [],
     },
   )
   const requireAccepted = createRiskAcceptanceChecker(flags, operatorName)
-  const standalone = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
+  const standaloneNode = getEnsembleMember(ctx, donor).id === undefined ? donor : undefined
   const rolloutOptions = {
     cluster: ctx.file.cluster,
     timeouts: getGateTimeouts(ctx.file),
     accepted: flags.plan ? [] : risks.map(({ name, text, suggestions }) => requireAccepted(name, text, ...suggestions)),
-    withoutUnit: [...setups.keys()].filter(node => getEnsembleMember(ctx, node).unit === undefined),
+    noUnitNodes: [...setups.keys()].filter(node => getEnsembleMember(ctx, node).unit === undefined),
   }
   const followUpNotes = [
-    ...describeNewList(ctx, start.list, finalList),
+    ...describeNewList(ctx, initial.list, finalServerList),
     ...[...new Set(leavers.map(node => describeLeaver(ctx, node, unreachableNodes.includes(node))))].map(changeNote),
   ]
   const notes = omitFalse<Note>(
     ...risks.map(({ name, text }) => lossNote(`${text} This needs --accept ${name}.`)),
-    ...deadLeavers.map(node =>
+    ...deadLeavingNodes.map(node =>
       changeNote(
         `An empty machine at the address of ${node} would need no new list: \`dcosctl node replace ${node}\`.`,
       ),
     ),
-    ...describeListEdits(start.list, finalList),
+    ...describeListEdits(initial.list, finalServerList),
     ...followUpNotes,
     ...newMachines.map(
       ({ node, copy }) =>
@@ -125,13 +125,13 @@ export async function planChanges(
       isEditedByHand &&
       'A leader of 3.4 counts followers that its list lacks, so finish this run without delay.',
     flags.reason !== undefined && `Reason: ${flags.reason}`,
-    describeRoles(roles),
+    describeRoles(memberRoles),
     ...(await describeLeftOutTrials(ctx, restartedNodes)),
   )
   const plan = buildMembershipPlan(moves, {
-    ...{ ...rolloutOptions, title, notes, donor, newMachines, unreachableNodes, standalone },
-    edits: new Map([...edits, ...(standalone ? [[standalone, { id: 1 }] as const] : [])]),
-    backup: [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))],
+    ...{ ...rolloutOptions, title, notes, donorNode: donor, newMachines, unreachableNodes, standaloneNode },
+    editsByNode: new Map([...editsByNode, ...(standaloneNode ? [[standaloneNode, { id: 1 }] as const] : [])]),
+    backupSteps: [...(await planEnsembleBackupParts(ctx)), ...copyBackupSteps(listCopyStoreNames(ctx))],
   })
   const reportNotes = followUpNotes.map(getNoteText)
   return addSigningKeyNoteToPlan(ctx, await prepareClusterFileEdits(ctx, { ...plan, reportNotes }))

@@ -78,11 +78,11 @@ export async function planEditedList(
       'give all members the same list, and repeat this command',
       'after an abandoned `node add` or `node remove`, repeat that one',
     )
-  const movedLine = servers.find(server => !keptLines.includes(server) && members.some(({ id }) => id === server.id))
-  if (movedLine)
+  const movedServer = servers.find(server => !keptLines.includes(server) && members.some(({ id }) => id === server.id))
+  if (movedServer)
     throw refusedError(
-      `The files give server.${movedLine.id} the new host ${movedLine.host}. During the restarts, two machines could use that vote.`,
-      suggest`undo the edit, and:  dcosctl node replace ${leavingNodes.slice(0, 1)} --with ${movedLine.host}`,
+      `The files give server.${movedServer.id} the new host ${movedServer.host}. During the restarts, two machines could use that vote.`,
+      suggest`undo the edit, and:  dcosctl node replace ${leavingNodes.slice(0, 1)} --with ${movedServer.host}`,
       prefixSuggestion('if it is the same machine, ', suggestRenewingMembers(getEnsembleMember(ctx, survey.donor))),
     )
 
@@ -103,27 +103,27 @@ export async function planEditedList(
     servers.filter(line => !keptLines.includes(line)).map(line => findStartedServer(ctx, line, servers, survey.donor)),
   )
   const known = [...savedList, ...joiningServers.map(({ server }) => server)]
-  const list = nameServerLines(servers, known)
+  const editedList = nameServerLines(servers, known)
   const listsByNode = new Map<NodeName, readonly ServerList[]>([
     ...[...survey.setups].map(
       ([node, setup]) => [node, [getRunning(node, known), nameServerLines(setup.servers, known)]] as const,
     ),
-    ...joiningServers.map(({ server }) => [server.name, [list]] as const),
+    ...joiningServers.map(({ server }) => [server.name, [editedList]] as const),
   ])
-  const edits = new Map<NodeName, MemberEdit>(joiningServers.map(({ server, edit }) => [server.name, edit]))
-  for (const { name, isObserver } of list)
+  const editsByNode = new Map<NodeName, MemberEdit>(joiningServers.map(({ server, edit }) => [server.name, edit]))
+  for (const { name, isObserver } of editedList)
     if (savedList.some(oldServer => oldServer.name === name && oldServer.isObserver !== isObserver))
-      edits.set(name, { observer: isObserver })
+      editsByNode.set(name, { observer: isObserver })
   const runningList = getRunning(survey.donor, known)
   const oldList = savedList.map(server => runningList.find(({ name }) => name === server.name) ?? server)
   const listChange = {
-    start: { list: oldList, listsByNode, canReconfig: false },
-    changes: [{ kind: 'apply', list }] as const,
+    initial: { list: oldList, listsByNode, canReconfig: false },
+    changes: [{ kind: 'apply', list: editedList }] as const,
   }
   return planChanges(
     ctx,
     survey,
-    { ...listChange, title: `Apply the edited list of servers of ${cluster.name}`, edits, newMachines: [] },
+    { ...listChange, title: `Apply the edited list of servers of ${cluster.name}`, editsByNode, newMachines: [] },
     flags,
     operatorName,
   )
@@ -162,7 +162,7 @@ async function findStartedServer(
   const { name, address } = await identifyMachine(ctx, sshHost, donor).catch(error => refuse(errorMessage(error)))
   const { members = [] } = ctx.file
   if (members.some(existingMember => existingMember.name === name)) refuse(`that machine is ${name}`)
-  const edit = {
+  const memberEdit = {
     donor,
     address,
     ...(sshHost !== address && { host }),
@@ -170,12 +170,12 @@ async function findStartedServer(
     ...(host !== address && { knownAs: [host] }),
     observer,
   }
-  const newMember = applyMemberEdit(members, name, edit)
+  const newMember = applyMemberEdit(members, name, memberEdit)
   ctx.setChangingMember?.(newMember)
   if (!(await sortMembersByRole(ctx, [name])).every(isServing)) refuse('ZooKeeper does not serve there')
   const setup = await inspectMemberHost(ctx, name).catch(error => refuse(errorMessage(error)))
   const mismatches = await compareWithMember(await ctx.hosts.host(name), 'root', newMember, setup)
   if (mismatches.length > 0) refuse(mismatches.join('; '))
   if (!haveSameRoles(setup.servers, editedServers)) refuse(`its own file has ${describeServerRoles(setup.servers)}`)
-  return { server: toListedServer(name, serverLine), edit }
+  return { server: toListedServer(name, serverLine), edit: memberEdit }
 }

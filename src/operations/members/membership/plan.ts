@@ -48,8 +48,8 @@ export async function planMembershipChange(
   if (!request.reason && !request.plan)
     throw usageError('A change of members needs a reason, for the journal.', suggest`say why:  --reason '…'`)
   const { members = [] } = ctx.file
-  const names = request.remove.map(memberAlias => findMemberName(ctx, memberAlias) ?? memberAlias)
-  const leavers = names.length > 0 ? await resolveNodeSelection(ctx, { names }) : []
+  const namesToRemove = request.remove.map(memberAlias => findMemberName(ctx, memberAlias) ?? memberAlias)
+  const leavers = namesToRemove.length > 0 ? await resolveNodeSelection(ctx, { names: namesToRemove }) : []
   const survey = await surveyEnsemble(ctx, leavers)
   const { setups, list } = survey
   if ([...setups.values()].some(setup => listKnownServers(setup, members).length < setup.servers.length))
@@ -62,7 +62,7 @@ export async function planMembershipChange(
   )
   const joinerNames = joiners.map(({ change }) => change.server.name)
   const removals = leavers.filter(node => !joinerNames.includes(node)).map(node => ({ kind: 'remove', node }) as const)
-  const hasReconfig = [...setups.values()].every(
+  const isReconfigEnabled = [...setups.values()].every(
     ({ settings }) => settings.get('reconfigEnabled')?.toLowerCase() === 'true',
   )
   // An edit by hand may wait for a restart, so each server may also run with the list of the cluster file.
@@ -72,19 +72,19 @@ export async function planMembershipChange(
       servers.length > 0 ? [list, nameServerLines(servers, list)] : [list],
     ]),
   )
-  const change = {
+  const listChange = {
     title: describeChange(joinerNames, leavers, ctx.file.cluster.name),
-    start: { list, listsByNode, canReconfig: hasReconfig && (await mayReconfig(ctx, [survey.donor])) },
+    initial: { list, listsByNode, canReconfig: isReconfigEnabled && (await mayReconfig(ctx, [survey.donor])) },
     // A dead voter only makes the quorum larger, and a live one helps to the end.
     changes: [
       ...removals.filter(({ node }) => !setups.has(node)),
       ...joiners.map(({ change }) => change),
       ...removals.filter(({ node }) => setups.has(node)),
     ],
-    edits: new Map(joiners.flatMap(({ change, edit }) => (edit ? [[change.server.name, edit] as const] : []))),
+    editsByNode: new Map(joiners.flatMap(({ change, edit }) => (edit ? [[change.server.name, edit] as const] : []))),
   }
-  const newMachines = await planNewMachines(ctx, survey, [...change.edits.keys()], request['install-command'])
-  return planChanges(ctx, survey, { ...change, newMachines }, request, operatorName)
+  const newMachines = await planNewMachines(ctx, survey, [...listChange.editsByNode.keys()], request['install-command'])
+  return planChanges(ctx, survey, { ...listChange, newMachines }, request, operatorName)
 }
 
 function describeChange(joinerNames: readonly NodeName[], leaverNames: readonly NodeName[], cluster: string): string {
@@ -122,7 +122,7 @@ async function findJoiners(
           suggest`or give it the data of the others:  dcosctl restore --only zookeeper --node ${name}`,
         )
       ctx.setChangingMember?.(applyMemberEdit(members, name, { donor }))
-      joinerByName.set(name, { change: { kind: 'refill', server: listed, unusedId: id }, edit: { donor } })
+      joinerByName.set(name, { change: { kind: 'refill', server: listed, unusedServerId: id }, edit: { donor } })
     } else if (listed) {
       // An abandoned run may have left it in some lists, as an observer, or with the weight 0.
       const shouldObserve = members.some(member => member.name === name && member.observer)
@@ -184,13 +184,13 @@ async function listEarlierIds({ file }: ClusterContext): Promise<readonly number
 async function planNewMachines(
   ctx: ClusterContext,
   { donor, list, setups }: EnsembleSurvey,
-  nodes: readonly NodeName[],
+  newNodes: readonly NodeName[],
   installCommand: string | undefined,
 ): Promise<readonly NewMachine[]> {
-  if (nodes.length === 0) return []
+  if (newNodes.length === 0) return []
   const parsedCommand = installCommand === undefined ? undefined : parseInstallCommand(ctx.file, installCommand)
   if (parsedCommand) await readInstallSecrets(ctx.file)
   const donorInstallation = await inspectDonor(ctx, donor)
   const peerHosts = list.flatMap(({ name, host }) => (setups.has(name) ? host : []))
-  return Promise.all(nodes.map(node => planNewMachine(ctx, node, donorInstallation, peerHosts, parsedCommand)))
+  return Promise.all(newNodes.map(node => planNewMachine(ctx, node, donorInstallation, peerHosts, parsedCommand)))
 }

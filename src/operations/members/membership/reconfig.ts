@@ -27,9 +27,9 @@ async function readRunningList(client: BatchClient): Promise<RunningList> {
   const reply = await client.call(opCodes.getData, `getData ${configPath}`, requestWriter =>
     requestWriter.string(configPath).boolean(false),
   )
-  const settings = parseZooCfg(reply.buffer()?.toString() ?? '')
-  const [versionHex = '0'] = /^[0-9a-f]{1,16}$/.exec(settings.get('version') ?? '') ?? []
-  return { servers: parseZooCfgServers(settings), version: BigInt(`0x${versionHex}`) }
+  const dynamicConfig = parseZooCfg(reply.buffer()?.toString() ?? '')
+  const [versionHex = '0'] = /^[0-9a-f]{1,16}$/.exec(dynamicConfig.get('version') ?? '') ?? []
+  return { servers: parseZooCfgServers(dynamicConfig), version: BigInt(`0x${versionHex}`) }
 }
 
 export const fetchRunningList = (ctx: ClusterContext, nodes: readonly NodeName[]): Promise<RunningList> =>

@@ -29,17 +29,17 @@ export type MembershipChange =
   | { readonly kind: 'add'; readonly server: ListedServer }
   | { readonly kind: 'remove'; readonly node: NodeName }
   /** An empty machine takes the place of a dead server. */
-  | { readonly kind: 'refill'; readonly server: ListedServer; readonly unusedId: number }
+  | { readonly kind: 'refill'; readonly server: ListedServer; readonly unusedServerId: number }
   /** The operator has edited the files, and started the new servers. */
   | { readonly kind: 'apply'; readonly list: ServerList }
 
 function isSafe(move: MembershipMove): boolean {
   if (move.kind !== 'restart') return true
   const { before, nodes, list } = move
-  const followers = [...before.listsByNode].flatMap(([node, nodeLists]) =>
-    [...nodeLists, ...(nodes.includes(node) ? [list] : [])].some(ownList => isVoter(ownList, node)) ? node : [],
+  const possibleFollowers = [...before.listsByNode].flatMap(([node, nodeServerLists]) =>
+    [...nodeServerLists, ...(nodes.includes(node) ? [list] : [])].some(ownList => isVoter(ownList, node)) ? node : [],
   )
-  return doQuorumsOverlap(listLeaderLists(move), before.countsUnlisted ? followers : [])
+  return doQuorumsOverlap(listLeaderLists(move), before.countsUnlisted ? possibleFollowers : [])
 }
 
 function addStates(initialMembership: Membership, moves: readonly Move[]): readonly MembershipMove[] {
@@ -57,16 +57,16 @@ export function orderMembershipChanges(
   const moves: MembershipMove[] = []
   let membership = initialMembership
   for (const change of changes) {
-    const list = getListAfter(membership.list, change)
-    const routes = listRoutes(membership, change, list, leavingNodes).map(route => addStates(membership, route))
-    const safeRoute = routes.find(candidate => candidate.every(isSafe))
-    if (!safeRoute)
+    const newList = getListAfter(membership.list, change)
+    const routes = listRoutes(membership, change, newList, leavingNodes).map(route => addStates(membership, route))
+    const safeMoves = routes.find(candidateMoves => candidateMoves.every(isSafe))
+    if (!safeMoves)
       throw refusedError(
         'With these groups, weights and lists, restarts could split the ensemble into two quorums.',
         'let dcosctl use reconfig: it needs reconfigEnabled=true, and a login that may write /zookeeper/config',
       )
-    moves.push(...safeRoute)
-    membership = { ...safeRoute.reduce(applyMove, membership), list }
+    moves.push(...safeMoves)
+    membership = { ...safeMoves.reduce(applyMove, membership), list: newList }
   }
   return moves
 }
@@ -83,11 +83,11 @@ function listRoutes(
   membership: Membership,
   change: MembershipChange,
   list: ServerList,
-  allLeavers: readonly NodeName[],
+  allLeavingNodes: readonly NodeName[],
 ): readonly (readonly Move[])[] {
-  const joiner = change.kind === 'add' || change.kind === 'refill' ? change.server : undefined
-  const joinerNames = listNames(joiner ? [joiner] : [])
-  const oldList = joiner ? withoutServer(membership.list, joiner.name) : membership.list
+  const joiningServer = change.kind === 'add' || change.kind === 'refill' ? change.server : undefined
+  const joinerNames = listNames(joiningServer ? [joiningServer] : [])
+  const oldList = joiningServer ? withoutServer(membership.list, joiningServer.name) : membership.list
   const stayers = listRunning(membership).filter(node => listNames(list).includes(node) && !joinerNames.includes(node))
   const restart = (nodes: readonly NodeName[], newList: ServerList): Move => ({ kind: 'restart', nodes, list: newList })
   const promoteMove: Move = { ...restart(joinerNames, list), isPromotion: true }
@@ -98,30 +98,30 @@ function listRoutes(
   })
   assertCanServe(change.kind === 'refill' ? oldList : list, [...stayers, ...joinerNames])
   if (change.kind === 'refill')
-    return [[buildStart(withServer(list, { ...asObserver(change.server), id: change.unusedId })), promoteMove]]
+    return [[buildStart(withServer(list, { ...asObserver(change.server), id: change.unusedServerId })), promoteMove]]
   // A server that is alone takes no observer. But the new one is no quorum without it.
   if (oldList.length === 1) return [[buildStart(list), restart(stayers, list)]]
 
   const leavingNodes = listNames(oldList).filter(node => !listNames(list).includes(node))
-  const observerStarts = joiner ? [buildStart(withServer(oldList, asObserver(joiner)))] : []
+  const observerStartMoves = joiningServer ? [buildStart(withServer(oldList, asObserver(joiningServer)))] : []
   const retireMove: Move = { kind: 'retire', nodes: leavingNodes, list }
   if (membership.canReconfig && isQuorum(list, stayers))
-    return [[...observerStarts, { kind: 'reconfig', nodes: [...stayers, ...joinerNames], list }, retireMove]]
+    return [[...observerStartMoves, { kind: 'reconfig', nodes: [...stayers, ...joinerNames], list }, retireMove]]
 
-  const downNodes = listNames(list).filter(node => ![...stayers, ...joinerNames, ...allLeavers].includes(node))
+  const downNodes = listNames(list).filter(node => ![...stayers, ...joinerNames, ...allLeavingNodes].includes(node))
   if (downNodes.length > 0)
     throw refusedError(
       `Every member must get the new list, and ZooKeeper does not serve on ${formatFullList(downNodes)}.`,
       suggest`bring it back, or put an empty machine at its address, and then:  dcosctl node replace ${downNodes.slice(0, 1)}`,
-      suggest`or remove it first:  dcosctl node remove ${[...downNodes, ...allLeavers.filter(node => !membership.listsByNode.has(node))]}`,
+      suggest`or remove it first:  dcosctl node remove ${[...downNodes, ...allLeavingNodes.filter(node => !membership.listsByNode.has(node))]}`,
     )
-  const rolloutMoves = [...(joiner?.isObserver ? [] : [promoteMove]), restart(stayers, list)]
-  const zeroWeightList = (joiner ? list : oldList).map(server =>
+  const rolloutMoves = [...(joiningServer?.isObserver ? [] : [promoteMove]), restart(stayers, list)]
+  const zeroWeightList = (joiningServer ? list : oldList).map(server =>
     [...joinerNames, ...leavingNodes].includes(server.name) ? { ...server, weight: 0 } : server,
   )
   const routes = [
-    [...observerStarts, ...rolloutMoves, retireMove],
-    [...observerStarts, restart(stayers, zeroWeightList), retireMove, ...rolloutMoves],
+    [...observerStartMoves, ...rolloutMoves, retireMove],
+    [...observerStartMoves, restart(stayers, zeroWeightList), retireMove, ...rolloutMoves],
   ]
   // An abandoned run may have left different lists.
   return [...routes, ...routes.map(route => [restart(listRunning(membership), membership.list), ...route])]

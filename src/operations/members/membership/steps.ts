@@ -30,19 +30,19 @@ async function buildSetListScript(
     readSettingsFile(ctx, node, config),
     inspectMemberHost(ctx, donor ?? node),
   ])
-  const dynamicFile = donor ? getNewDynamicFile(config, setup) : setup.dynamicConfig
-  const staticEdits = dynamicFile ? [] : listServerListEdits(settings, list)
-  const configEdits = donor ? listFirstStartEdits(settings, list, address, dynamicFile) : staticEdits
+  const dynamicPath = donor ? getNewDynamicFile(config, setup) : setup.dynamicConfig
+  const staticEdits = dynamicPath ? [] : listServerListEdits(settings, list)
+  const configEdits = donor ? listFirstStartEdits(settings, list, address, dynamicPath) : staticEdits
   const dynamicEdits =
-    dynamicFile && !donor ? listServerListEdits(await readSettingsFile(ctx, node, dynamicFile), list) : []
+    dynamicPath && !donor ? listServerListEdits(await readSettingsFile(ctx, node, dynamicPath), list) : []
   return withVariables(setListScript, {
     ...getServerVariables(getServer(ctx, node)),
     ...{ user, dataDir, myid, enablesUnit: String(donor !== undefined && unit !== undefined) },
-    newFile: (donor && dynamicFile) ?? '',
+    newFile: (donor && dynamicPath) ?? '',
     newText: formatServerList(list).join('\n'),
     editScript: buildEditSettingsScript(config, 'set', [...listMissingQuorumSettings(settings), ...configEdits]),
     editDynamicScript:
-      dynamicFile && dynamicEdits.length > 0 ? buildEditSettingsScript(dynamicFile, 'set', dynamicEdits) : '',
+      dynamicPath && dynamicEdits.length > 0 ? buildEditSettingsScript(dynamicPath, 'set', dynamicEdits) : '',
   })
 }
 

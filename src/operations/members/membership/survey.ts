@@ -14,7 +14,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import { isServing, type MemberWithRole, sortMembersByRole } from '../order.ts'
 
 export interface EnsembleSurvey {
-  readonly roles: readonly MemberWithRole[]
+  readonly memberRoles: readonly MemberWithRole[]
   /** The members that serve, or that only wait for the leader to get their list. */
   readonly setups: ReadonlyMap<NodeName, ZookeeperSetup>
   /** Each member of the cluster file, in the greatest role that a list gives it. */
@@ -27,38 +27,38 @@ export interface EnsembleSurvey {
 export async function surveyEnsemble(ctx: ClusterContext, leavingNodes: readonly NodeName[]): Promise<EnsembleSurvey> {
   assertSudoIsOn(ctx, 'A change of members')
   const { members = [] } = ctx.file
-  const roles = await sortMembersByRole(ctx, listMasterNames(ctx))
-  const leader = roles.find(({ role }) => role === 'leader' || role === 'standalone')
+  const memberRoles = await sortMembersByRole(ctx, listMasterNames(ctx))
+  const leader = memberRoles.find(({ role }) => role === 'leader' || role === 'standalone')
   if (!leader)
     throw refusedError(
       'Members can change only while they have a quorum, and a leader that dcosctl reaches.',
       suggest`see what is wrong:  dcosctl status`,
     )
-  const leaderList = ctx.setupAtLogin?.get(leader.node)?.servers ?? []
-  const setups = new Map(
+  const leaderServerList = ctx.setupAtLogin?.get(leader.node)?.servers ?? []
+  const setupByNode = new Map(
     listMasterNames(ctx).flatMap(node => {
-      const [setup, member] = [ctx.setupAtLogin?.get(node), roles.find(memberRole => memberRole.node === node)]
+      const [setup, member] = [ctx.setupAtLogin?.get(node), memberRoles.find(memberRole => memberRole.node === node)]
       if (!setup || !member) return []
-      const waitsForList = member.role === 'does not serve' && !haveSameRoles(setup.servers, leaderList)
+      const waitsForList = member.role === 'does not serve' && !haveSameRoles(setup.servers, leaderServerList)
       return isServing(member) || waitsForList ? [[node, setup] as const] : []
     }),
   )
-  for (const [node, { pendingEdit, servers, settings }] of setups) {
+  for (const [node, { pendingEdit, servers, settings }] of setupByNode) {
     if (pendingEdit !== undefined && !leavingNodes.includes(node)) await refuseIfSettingsChanged(ctx)
     if (settings.has('oraclePath') || servers.some(({ line, electionPort }) => /\||;.*;/.test(line) || !electionPort))
       throw refusedError(
         `dcosctl changes only lists with one address for each server and no oracle, unlike that of ${node}.`,
       )
   }
-  const voters = roles.filter(
+  const stayingVoters = memberRoles.filter(
     member => isServing(member) && member.role !== 'observer' && !leavingNodes.includes(member.node),
   )
-  const donor = voters.find(({ node }) => getEnsembleMember(ctx, node).unit !== undefined) ?? voters[0]
+  const donor = stayingVoters.find(({ node }) => getEnsembleMember(ctx, node).unit !== undefined) ?? stayingVoters[0]
   if (!donor)
     throw refusedError('No voter that serves now would stay.', suggest`add others first:  dcosctl node add HOST`)
-  const serverLines = [...setups.values()].flatMap(({ servers }) => servers)
-  const list = members.map(member => findListedServer(member, serverLines)).toSorted((a, b) => a.id - b.id)
-  return { roles, setups, list, donor: donor.node }
+  const serverLines = [...setupByNode.values()].flatMap(({ servers }) => servers)
+  const serverList = members.map(member => findListedServer(member, serverLines)).toSorted((a, b) => a.id - b.id)
+  return { memberRoles, setups: setupByNode, list: serverList, donor: donor.node }
 }
 
 const isOwnHost = (host: string): boolean => isWildcardAddress(host) || isLoopbackHost(host)
@@ -81,10 +81,10 @@ export function toListedServer(
 }
 
 /** Returns the same line for another host. */
-export const moveServer = (server: ListedServer, host: string): ListedServer => ({
+export const moveServer = (server: ListedServer, newHost: string): ListedServer => ({
   ...server,
-  host,
-  ...(server.clientHost && !isOwnHost(server.clientHost) && { clientHost: host }),
+  host: newHost,
+  ...(server.clientHost && !isOwnHost(server.clientHost) && { clientHost: newHost }),
 })
 
 /** Names the lines of a server's list, and gives them the hosts under which the others know them. */

@@ -43,12 +43,12 @@ export const membersCanStartCheck: GateCheck<'members-can-start'> = async ({ mem
 async function tryMember(
   ctx: ClusterContext,
   memberTrial: MemberTrial,
-  maxBytes: number,
+  maxDataBytes: number,
   signal: AbortSignal,
 ): Promise<TrialResult> {
   const { node, programs } = memberTrial
   const { live, isDown } = await fetchZookeeperState(ctx, node).then(
-    live => ({ live, isDown: false }),
+    liveState => ({ live: liveState, isDown: false }),
     (error: unknown) => ({ live: undefined, isDown: provesServiceDown(error) }),
   )
   // Nothing may keep a member down, unless other programs would serve less than its files hold.
@@ -57,7 +57,7 @@ async function tryMember(
   const timeoutSignal = AbortSignal.timeout(maxTrialMinutes * 60_000)
   const listChanges = (host: Host, trialFolder: string) => prepareChanges(ctx, memberTrial, host, trialFolder, signal)
   try {
-    const trialRequest = { node, liveState: live, listChanges, hasOtherPrograms: programs !== undefined, maxBytes }
+    const trialRequest = { node, liveState: live, listChanges, hasOtherPrograms: programs !== undefined, maxDataBytes }
     const trialResult = await tryStart(ctx, trialRequest, AbortSignal.any([signal, timeoutSignal]))
     return isDown && trialResult.kind === 'failed' && !trialResult.losesData ? leftOutResult : trialResult
   } catch (error) {
@@ -86,7 +86,7 @@ async function prepareChanges(
       Readable.from([archiveBytes]),
       signal,
     )
-    const unpackOptions = { archive: `${folderInTrial}/archive`, sha512: archive.sha512 }
+    const unpackOptions = { archivePath: `${folderInTrial}/archive`, sha512: archive.sha512 }
     scripts.push(buildUnpackScript(programs, listKeptPaths(ctx, node), unpackOptions))
   }
   return [...scripts, buildSwitchScript(programs)]
@@ -94,35 +94,35 @@ async function prepareChanges(
 
 /** Members with the same text share it. */
 const mergeTexts = (texts: readonly (readonly [NodeName, string])[], format: (nodes: string, text: string) => string) =>
-  [...Map.groupBy(texts, ([, text]) => text)].map(([text, group]) =>
-    format(formatFullList(group.map(([node]) => node)), text),
+  [...Map.groupBy(texts, ([, text]) => text)].map(([text, sameTextPairs]) =>
+    format(formatFullList(sameTextPairs.map(([node]) => node)), text),
   )
 
-export function judgeTrials(results: readonly (TrialResult & { readonly node: NodeName })[]): CheckVerdict {
-  const wanted = 'servers that come back'
+export function judgeTrials(trialResults: readonly (TrialResult & { readonly node: NodeName })[]): CheckVerdict {
+  const expectedText = 'servers that come back'
   const listWithReasons = (resultKind: 'failed' | 'left-out') =>
-    results.flatMap(result => (result.kind === resultKind ? [[result.node, result.reason] as const] : []))
+    trialResults.flatMap(result => (result.kind === resultKind ? [[result.node, result.reason] as const] : []))
   const failures = listWithReasons('failed')
   if (failures.length > 0)
     return {
       well: false,
       saw: mergeTexts(failures, (nodesText, reason) => `in a trial on ${nodesText}, the server ${reason}`).join('; '),
-      wanted,
+      wanted: expectedText,
       remedy: 'the live servers still run; fix their Java, programs or settings',
       affected: failures.map(([node]) => node),
     }
-  const passedTrials = results.filter(result => result.kind === 'passed')
-  const untriedAspects = passedTrials.flatMap(({ node, notTried }) => notTried.map(aspect => [node, aspect] as const))
+  const passedTrials = trialResults.filter(result => result.kind === 'passed')
+  const untriedAspects = passedTrials.flatMap(({ node, untried }) => untried.map(aspect => [node, aspect] as const))
   const triedNote = passedTrials.length > 0 ? [`tried on ${formatFullList(passedTrials.map(({ node }) => node))}`] : []
-  const gapNotes = [
+  const untriedNotes = [
     ...mergeTexts(untriedAspects, (nodesText, aspect) => `not tried on ${nodesText}: ${aspect}`),
     ...mergeTexts(listWithReasons('left-out'), (nodesText, reason) => `not tried on ${nodesText}: ${reason}`),
   ]
   return {
     well: true,
-    saw: [...triedNote, ...gapNotes].join('; '),
-    wanted,
-    ...(gapNotes.length > 0 && { warning: gapNotes.join('; ') }),
+    saw: [...triedNote, ...untriedNotes].join('; '),
+    wanted: expectedText,
+    ...(untriedNotes.length > 0 && { warning: untriedNotes.join('; ') }),
   }
 }
 
@@ -131,11 +131,11 @@ export async function describeLeftOutTrials(
   ctx: ClusterContext,
   nodes: readonly NodeName[],
 ): Promise<readonly string[]> {
-  const nodeReasons = await Promise.all(
+  const skipReasonsPerNode = await Promise.all(
     nodes.map(async node => {
-      const reason = await inspectHostForTrial(ctx, node).then(({ leftOut }) => leftOut, errorMessage)
+      const reason = await inspectHostForTrial(ctx, node).then(({ skipReason }) => skipReason, errorMessage)
       return reason === undefined ? [] : [[node, reason.replace(/\.$/, '')] as const]
     }),
   )
-  return mergeTexts(nodeReasons.flat(), (names, reason) => `The trial start is left out on ${names}: ${reason}.`)
+  return mergeTexts(skipReasonsPerNode.flat(), (names, reason) => `The trial start is left out on ${names}: ${reason}.`)
 }

@@ -36,7 +36,7 @@ const newLogsBytes = 128 * mebibyte
 export interface TrialPreconditions {
   readonly setup: InspectedMemberHost
   /** Why there can be no trial. */
-  readonly leftOut: string | undefined
+  readonly skipReason: string | undefined
   /** Why the server won't start, if that is clear without a trial. */
   readonly failure: string | undefined
   readonly start: ServerStart
@@ -63,46 +63,46 @@ export async function inspectHostForTrial(ctx: ClusterContext, node: NodeName): 
   const readSection = (sectionName: string) => readSections(sectionName)[0]?.trim() ?? ''
 
   const [accountName, , , , , homeFolder = '', shell = ''] = readSection('account').split(':')
-  const defaults = [
+  const defaultEnvironment = [
     ...parseAssignments(readSection('defaults'), '\n'),
     ...(accountName ? Object.entries({ USER: accountName, LOGNAME: accountName, HOME: homeFolder, SHELL: shell }) : []),
   ]
   const systemdVersion = Number(/\d+/.exec(readSection('systemd'))?.[0] ?? 219)
   const readUnit = (unitId: string): readonly UnitFacts[] =>
     parseShownUnits(readSection(`unit ${unitId}`)).map(unit => ({
-      ...{ unit, defaults, systemdVersion, files: readSection(`files ${unitId}`) },
+      ...{ unit, defaultEnvironment, systemdVersion, unitText: readSection(`files ${unitId}`) },
       readEnvironmentFiles: filePattern => readSections(`file ${filePattern}`),
     }))
   const [unitFacts] = readUnit(unitName)
   const neededUnits = readSections('needed').flatMap(neededUnitName => readUnit(neededUnitName))
-  const start = unitFacts
+  const serverStart = unitFacts
     ? describeStartByUnit(unitFacts, neededUnits)
     : startCommand === undefined && process
-      ? describeStartByHand(runAs, process.folder, parseAssignments(readSection('environment'), '\0'), process.command)
-      : describeStartByHand(runAs, '/', defaults, ['/bin/sh', '-c', startCommand ?? ''])
+      ? describeStartByHand(runAs, process.cwd, parseAssignments(readSection('environment'), '\0'), process.argv)
+      : describeStartByHand(runAs, '/', defaultEnvironment, ['/bin/sh', '-c', startCommand ?? ''])
   const unsupportedSetting = unitFacts && findSettingNotImitated(unitFacts)
-  const preTouchesHeap = process?.command.includes('-XX:+AlwaysPreTouch') ?? false
-  const { memoryLimitBytes, shortage } = measureSpace(
+  const preTouchesHeap = process?.argv.includes('-XX:+AlwaysPreTouch') ?? false
+  const { memoryLimitBytes, shortageMessage } = measureSpace(
     readSection('sizes'),
     readSection('scratch') === 'tmpfs',
     preTouchesHeap,
   )
   return {
     setup,
-    leftOut:
+    skipReason:
       (readSection('lacks').split('\n')[0] || undefined) ??
       (unsupportedSetting && `its unit has ${unsupportedSetting}=, which a trial can't imitate`) ??
-      (unitFacts || process || startCommand !== undefined ? shortage : 'it is stopped, and has no unit'),
+      (unitFacts || process || startCommand !== undefined ? shortageMessage : 'it is stopped, and has no unit'),
     failure: unitFacts && [unitFacts, ...neededUnits].map(findWhyUnitDoesNotStart).find(reason => reason !== undefined),
-    start,
+    start: serverStart,
     memoryLimitBytes,
     systemdVersion,
     liveSockets: parseListeningSockets(readSection('sockets')),
   }
 }
 
-const parseAssignments = (text: string, separator: string): readonly (readonly [string, string])[] =>
-  text.split(separator).flatMap(line => {
+const parseAssignments = (assignmentsText: string, separator: string): readonly (readonly [string, string])[] =>
+  assignmentsText.split(separator).flatMap(line => {
     const [variableName = '', value] = line.split(/=(.*)/s)
     return value === undefined ? [] : [[variableName, value] as const]
   })
@@ -116,7 +116,7 @@ export function measureSpace(
   sizes: string,
   isScratchInMemory: boolean,
   preTouchesHeap: boolean,
-): { readonly memoryLimitBytes: number; readonly shortage: string | undefined } {
+): { readonly memoryLimitBytes: number; readonly shortageMessage: string | undefined } {
   const [available = 0, live = 0, free = 0, files = 0, snapshot = 0] = sizes.split(/\s+/).map(kib => Number(kib) * 1024)
   const neededDiskBytes = 2 * files + snapshot + newLogsBytes
   const heapBytes = Math.max(estimateScratchHeapMb(snapshot) * mebibyte, preTouchesHeap ? live : 0)
@@ -127,7 +127,7 @@ export function measureSpace(
       : `it has ${formatBytes(actualBytes)} ${resourceText}, and a trial needs ${formatBytes(neededBytes)}`
   return {
     memoryLimitBytes: Math.min(available - reservedMemoryBytes, 2 * Math.max(neededMemoryBytes, live + overheadBytes)),
-    shortage:
+    shortageMessage:
       findShortage('of memory available', available, neededMemoryBytes + reservedMemoryBytes) ??
       findShortage('free in /var/tmp', free, neededDiskBytes + reservedDiskBytes),
   }

@@ -28,7 +28,7 @@ export interface ServerStart {
   readonly hidden: readonly string[]
   /** Commands that must end with 0 first. */
   readonly before: readonly StartCommand[]
-  readonly start: StartCommand
+  readonly startCommand: StartCommand
   /** `daemon`: the command must return, and leave the server behind. `foreground`: the server ends with it. */
   readonly kind: 'daemon' | 'foreground' | 'either'
   /** The units that systemd will start first, and a trial does not. */
@@ -38,12 +38,12 @@ export interface ServerStart {
 export interface UnitFacts {
   readonly unit: ShownUnit
   /** The output of `systemctl cat`. */
-  readonly files: string
+  readonly unitText: string
   readonly systemdVersion: number
   /** The variables that systemd gives to every unit, and to those of this user. */
-  readonly defaults: readonly (readonly [string, string])[]
+  readonly defaultEnvironment: readonly (readonly [string, string])[]
   /** Returns the text of each file that matches an `EnvironmentFile=`. */
-  readEnvironmentFiles(pattern: string): readonly string[]
+  readEnvironmentFiles(filePattern: string): readonly string[]
 }
 
 const settingsNotImitated = [
@@ -55,8 +55,8 @@ const settingsNotImitated = [
 ].concat('LoadCredential', 'LoadCredentialEncrypted', 'SetCredential', 'DynamicUser', 'NetworkNamespacePath')
 
 /** Returns a setting of the unit that a trial can't imitate. */
-export const findSettingNotImitated = ({ files }: Pick<UnitFacts, 'files'>): string | undefined =>
-  settingsNotImitated.find(setting => listUnitFileValues(files, setting).some(value => !/^(no|false)$/.test(value)))
+export const findSettingNotImitated = ({ unitText }: Pick<UnitFacts, 'unitText'>): string | undefined =>
+  settingsNotImitated.find(setting => listUnitFileValues(unitText, setting).some(value => !/^(no|false)$/.test(value)))
 
 /** Returns why systemd would not even run the unit's commands. */
 export function findWhyUnitDoesNotStart({ unit, readEnvironmentFiles }: UnitFacts): string | undefined {
@@ -76,9 +76,9 @@ const protectedSystemPaths: Readonly<Record<string, readonly string[]>> = {
 const homePaths = ['/home', '/root']
 
 function listCommands(unitFacts: UnitFacts): readonly StartCommand[] {
-  const { unit, files, defaults, systemdVersion } = unitFacts
+  const { unit, unitText, defaultEnvironment, systemdVersion } = unitFacts
   const environment = new Map([
-    ...defaults,
+    ...defaultEnvironment,
     ...unit.environment,
     ...unit.environmentFiles.flatMap(({ path }) =>
       unitFacts.readEnvironmentFiles(path).flatMap(fileText => parseEnvironmentFile(fileText, systemdVersion)),
@@ -88,13 +88,13 @@ function listCommands(unitFacts: UnitFacts): readonly StartCommand[] {
   // systemd 219 prints it as a decimal number.
   const umask = unit.get('UMask').replace(/^[1-9]\d*$/, decimalUmask => Number(decimalUmask).toString(8))
   return unit.commands.map(command => {
-    const { argv, isPrivileged } = resolveCommandLine(command, files, environment)
-    const isServer = command.setting === 'ExecStart' && unit.get('Type') !== 'oneshot'
+    const { argv, isPrivileged } = resolveCommandLine(command, unitText, environment)
+    const startsServer = command.setting === 'ExecStart' && unit.get('Type') !== 'oneshot'
     return {
       script: buildCommandScript(environment, workingFolder, argv, {
         trialUmask: umask || '022',
         trialMayLackFolder: String(optionalPrefix !== undefined),
-        trialKind: command.mayFail ? 'optional' : isServer ? 'server' : 'required',
+        trialKind: command.mayFail ? 'optional' : startsServer ? 'server' : 'required',
         trialTitle: `${command.program} of ${unit.get('Id')}`,
       }),
       isPrivileged: isPrivileged || (command.setting === 'ExecStartPre' && unit.get('PermissionsStartOnly') === 'yes'),
@@ -103,15 +103,15 @@ function listCommands(unitFacts: UnitFacts): readonly StartCommand[] {
 }
 
 /** systemd skips a unit whose condition is not met, and that fails nothing. */
-const isRootsTask = ({ unit, files }: UnitFacts): boolean =>
-  unit.get('Type') === 'oneshot' && ['', 'root'].includes(unit.get('User')) && !/^\s*(Exec)?Condition/m.test(files)
+const isRootsTask = ({ unit, unitText }: UnitFacts): boolean =>
+  unit.get('Type') === 'oneshot' && ['', 'root'].includes(unit.get('User')) && !/^\s*(Exec)?Condition/m.test(unitText)
 
 /** @param neededUnits the units that it requires, and that are not active */
 export function describeStartByUnit(unitFacts: UnitFacts, neededUnits: readonly UnitFacts[] = []): ServerStart {
-  const { unit, files } = unitFacts
+  const { unit, unitText } = unitFacts
   const paths = (...settingNames: readonly string[]) =>
     settingNames.flatMap(setting => unit.get(setting).split(' ')).flatMap(path => path.replace(/^[-+]+/, '') || [])
-  const ownFolders = Object.entries(folderSettings).flatMap(([folderKind, baseFolder]) =>
+  const systemdFolders = Object.entries(folderSettings).flatMap(([folderKind, baseFolder]) =>
     paths(`${folderKind}Directory`).map(relativePath => `${baseFolder}/${relativePath}`),
   )
   const commands = listCommands(unitFacts)
@@ -126,26 +126,26 @@ export function describeStartByUnit(unitFacts: UnitFacts, neededUnits: readonly 
       const hard = unit.get(`Limit${name}`)
       return /^\d{1,18}$/.test(hard) ? [`--${name.toLowerCase()}=${unit.get(`Limit${name}Soft`) || hard}:${hard}`] : []
     }),
-    ownFolders,
+    ownFolders: systemdFolders,
     readOnly: [
       ...(protectedSystemPaths[unit.get('ProtectSystem')] ?? []),
       ...(homeProtection === 'read-only' ? homePaths : []),
       ...paths('ReadOnlyPaths', 'ReadOnlyDirectories'),
     ],
     writable: [
-      ...ownFolders,
+      ...systemdFolders,
       ...(unit.get('PrivateTmp') === 'yes' ? ['/tmp', '/var/tmp'] : []),
       ...paths('ReadWritePaths', 'ReadWriteDirectories'),
     ],
     hidden: [...(homeProtection === 'yes' ? homePaths : []), ...paths('InaccessiblePaths', 'InaccessibleDirectories')],
     before: [
       ...oneshotCommands.map(({ script }) => ({ script, isPrivileged: true })),
-      ...listConditions(files),
-      ...listOutputFiles(files),
+      ...listConditions(unitText),
+      ...listOutputFiles(unitText),
       ...commands.slice(0, -1),
     ],
-    unitsNotTried: neededUnits.filter(dependency => !isRootsTask(dependency)).map(({ unit }) => unit.get('Id')),
-    start: commands.at(-1) ?? { script: 'echo the unit has no ExecStart; exit 1', isPrivileged: false },
+    unitsNotTried: neededUnits.filter(neededUnit => !isRootsTask(neededUnit)).map(({ unit }) => unit.get('Id')),
+    startCommand: commands.at(-1) ?? { script: 'echo the unit has no ExecStart; exit 1', isPrivileged: false },
     kind: unit.get('RemainAfterExit') === 'yes' && !isDaemon ? 'either' : isDaemon ? 'daemon' : 'foreground',
   }
 }
@@ -168,8 +168,8 @@ const listOutputFiles = (unitFileText: string): readonly StartCommand[] =>
     return folder ? [requirePath('-d', folder, `${setting}= of the unit needs the folder ${folder}`)] : []
   })
 
-const requirePath = (condition: string, path: string, otherwise: string): StartCommand => ({
-  script: withVariables(requirePathScript, { condition, path, otherwise }),
+const requirePath = (testExpression: string, path: string, failureMessage: string): StartCommand => ({
+  script: withVariables(requirePathScript, { condition: testExpression, path, otherwise: failureMessage }),
   isPrivileged: true,
 })
 
@@ -181,7 +181,7 @@ export const describeStartByHand = (
   argv: readonly string[],
 ): ServerStart => ({
   ...{ user, group: '', groups: '', limits: [], ownFolders: [], readOnly: [], writable: [], hidden: [], before: [] },
-  start: { script: buildCommandScript(new Map(environment), workingFolder, argv), isPrivileged: false },
+  startCommand: { script: buildCommandScript(new Map(environment), workingFolder, argv), isPrivileged: false },
   kind: 'foreground',
   unitsNotTried: [],
 })
@@ -197,7 +197,7 @@ const buildCommandScript = (
   withVariables(runCommandScript, {
     ...runOptions,
     trialVariables: [...environment]
-      .flatMap(([name, value]) => (/^[A-Za-z_]\w*$/.test(name) ? [shellQuote(`${name}=${value}`)] : []))
+      .flatMap(([name, variableValue]) => (/^[A-Za-z_]\w*$/.test(name) ? [shellQuote(`${name}=${variableValue}`)] : []))
       .join(' '),
     trialFolder: workingFolder,
     trialCommand: argv.map(shellQuote).join(' '),

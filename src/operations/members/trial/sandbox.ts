@@ -48,9 +48,9 @@ export class Sandbox {
   readonly #host: Host
   readonly #signal: AbortSignal
   /** `processes.ts` takes no process of such a unit for the member. */
-  readonly #unit = `dcosctl-drill-${randomBytes(4).toString('hex')}`
+  readonly #systemdUnit = `dcosctl-drill-${randomBytes(4).toString('hex')}`
   readonly folder: string
-  #renewal: NodeJS.Timeout | undefined
+  #leaseRenewalTimer: NodeJS.Timeout | undefined
 
   private constructor(host: Host, folder: string, signal: AbortSignal) {
     this.#host = host
@@ -97,7 +97,7 @@ export class Sandbox {
       ['launch', scripts.launch],
       ...changeScripts.map((changeScript, index) => [`prepare-${padIndex(index)}`, changeScript]),
       ...start.before.map((command, index) => toScriptFile(`before-${padIndex(index)}`, command)),
-      toScriptFile('start', start.start),
+      toScriptFile('start', start.startCommand),
     ]
     const unitOptions =
       systemdVersion >= 232
@@ -106,9 +106,9 @@ export class Sandbox {
     const hosts = [...servers.flatMap(server => [server.host, server.clientHost]), clientHost, secureClientHost]
     const hostNames = [...new Set(hosts)].filter(hostName => /^\w[\w.-]*$/.test(hostName ?? '')).join(' ')
     const { user, group, groups } = start
-    const beginVariables = { unit: this.#unit, unitOptions, hostNames, user, group, groups, livePid }
+    const beginVariables = { unit: this.#systemdUnit, unitOptions, hostNames, user, group, groups, livePid }
     await this.#run('starting a trial', scripts.begin, beginVariables, scriptFiles.flat())
-    this.#renewal = setInterval(
+    this.#leaseRenewalTimer = setInterval(
       // If this fails for long, the trial ends, and the next question says so.
       () => void this.#run('keeping a trial alive', 'touch -c "$dir/lease"').catch(() => {}),
       leaseRenewalMs,
@@ -126,8 +126,8 @@ export class Sandbox {
     isDaemon: boolean,
     voterLines: readonly string[] = [],
   ): Promise<readonly ListeningSocket[]> {
-    const order = voterLines.map(voterLine => `${voterLine}\n`).join('')
-    await this.#run('starting the server of a trial', scripts.order, { order })
+    const voterLinesText = voterLines.map(voterLine => `${voterLine}\n`).join('')
+    await this.#run('starting the server of a trial', scripts.order, { order: voterLinesText })
     return this.#wait(ports, isDaemon)
   }
 
@@ -166,23 +166,23 @@ export class Sandbox {
     }
   }
 
-  async #look(ports: readonly number[], isDaemon: boolean, maxTenths = 50, failureText = 'ends at its start') {
+  async #look(ports: readonly number[], isDaemon: boolean, maxWaitTenths = 50, failureText = 'ends at its start') {
     const hexPorts = ports.map(port => port.toString(16).toUpperCase().padStart(4, '0')).join(' ')
     const output = await this.#run('watching a trial', scripts.wait, {
       ports: hexPorts,
       mustReturn: String(isDaemon),
-      maxTenths,
+      maxTenths: maxWaitTenths,
     })
-    const [, state = '', stateDetail = ''] = /^state (\S*) ?(.*)$/m.exec(output) ?? []
-    if (state === 'left-out') throw new TrialLeftOutError(stateDetail)
-    if (state === 'ended') {
+    const [, trialState = '', stateDetail = ''] = /^state (\S*) ?(.*)$/m.exec(output) ?? []
+    if (trialState === 'left-out') throw new TrialLeftOutError(stateDetail)
+    if (trialState === 'ended') {
       const quote = quoteServerError([...output.matchAll(/^log (.*)$/gm)].map(([, logLine = '']) => logLine))
       if (isCausedByIsolation(quote)) throw new TrialLeftOutError(`its start needs the network or systemd (${quote})`)
       if (stateDetail === '137' && !quote.includes('OutOfMemory')) throw new TrialLeftOutError('it was killed')
       throw new TrialFailedError(quote === '' ? `${failureText}, without a message` : `${failureText}: ${quote}`)
     }
-    const activity = /^activity (\d+) (\d+)$/m.exec(output)?.slice(1).map(Number)
-    return { state, sockets: parseListeningSockets(output), activity }
+    const cpuActivity = /^activity (\d+) (\d+)$/m.exec(output)?.slice(1).map(Number)
+    return { state: trialState, sockets: parseListeningSockets(output), activity: cpuActivity }
   }
 
   /** Returns the copy of the data, as a tar. */
@@ -204,10 +204,10 @@ export class Sandbox {
   }
 
   async close(): Promise<void> {
-    clearInterval(this.#renewal)
+    clearInterval(this.#leaseRenewalTimer)
     const runOptions = {
       runAs: 'root',
-      variables: { dir: this.folder, unit: this.#unit },
+      variables: { dir: this.folder, unit: this.#systemdUnit },
       timeoutMs: 3 * timeoutMs,
     } as const
     await runScriptOrThrow(this.#host, 'removing a trial', scripts.end, runOptions)

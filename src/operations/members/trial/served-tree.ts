@@ -27,8 +27,8 @@ export function describeZnodeDifference(expectedZnode: Znode, servedZnode: Znode
   if (!servedZnode) return expectedZnode.ephemeralOwner === 0n ? 'is missing' : undefined
   if (servedZnode.children > expectedZnode.children) return 'has a child that was deleted'
   const differingField = [...differingFields(expectedZnode, servedZnode, '3.6')].find(
-    ({ field }) => field === 'data' || field === 'ACL',
-  )?.field
+    ({ fieldName }) => fieldName === 'data' || fieldName === 'ACL',
+  )?.fieldName
   return differingField && (differingField === 'data' ? 'has other data' : 'has another ACL')
 }
 
@@ -37,16 +37,16 @@ export async function compareServedTree(
   client: BatchClient,
   expectedTree: DataTree,
 ): Promise<{ readonly znodes: number; readonly difference: string | undefined }> {
-  let znodes = 0
+  let znodeCount = 0
   let diffCount = 0
-  let firstDiff: string | undefined
+  let firstDifferenceText: string | undefined
   await readEachServedZnode(client, expectedTree, (znodeKey, znode, servedZnode) => {
-    znodes++
+    znodeCount++
     const difference = /^\/zookeeper(\/|$)/.test(znodeKey) ? undefined : describeZnodeDifference(znode, servedZnode)
     if (difference === undefined) return
     diffCount++
-    firstDiff ??= `${znodeKeyToPath(znodeKey)} ${difference}`
+    firstDifferenceText ??= `${znodeKeyToPath(znodeKey)} ${difference}`
   })
-  const moreText = diffCount > 1 ? `, with ${formatCount(diffCount - 1, 'more difference')}` : ''
-  return { znodes, difference: firstDiff && `${firstDiff}${moreText}` }
+  const moreDifferencesText = diffCount > 1 ? `, with ${formatCount(diffCount - 1, 'more difference')}` : ''
+  return { znodes: znodeCount, difference: firstDifferenceText && `${firstDifferenceText}${moreDifferencesText}` }
 }

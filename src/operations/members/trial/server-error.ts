@@ -29,8 +29,8 @@ export function quoteServerError(log: readonly string[]): string {
   // The cause of a NoClassDefFoundError only repeats the class.
   const causeLine =
     error?.includes('NoClassDefFound') && exceptions.at(-1)?.includes('ClassNotFound') ? error : exceptions.at(-1)
-  const bestLines = error ? [error, causeLine ?? error] : errorLines.length > 0 ? errorLines : relevantLines
-  return [...new Set(bestLines.map(shorten))].slice(-2).join(': ')
+  const linesToQuote = error ? [error, causeLine ?? error] : errorLines.length > 0 ? errorLines : relevantLines
+  return [...new Set(linesToQuote.map(shorten))].slice(-2).join(': ')
 }
 
 const shorten = (line: string): string =>

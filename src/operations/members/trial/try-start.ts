@@ -29,11 +29,11 @@ export interface TrialOrder {
   /** True if the changes bring other programs. */
   readonly hasOtherPrograms: boolean
   /** The most data that the control host reads to compare the tree. */
-  readonly maxBytes: number
+  readonly maxDataBytes: number
 }
 
 export type TrialResult =
-  | { readonly kind: 'passed'; readonly notTried: readonly string[] }
+  | { readonly kind: 'passed'; readonly untried: readonly string[] }
   | { readonly kind: 'left-out'; readonly reason: string }
   | { readonly kind: 'failed'; readonly reason: string; readonly losesData: boolean }
 
@@ -41,22 +41,22 @@ class OtherTreeError extends TrialFailedError {}
 
 /** A failure counts if it repeats, since the files of a running server can be copied at a bad moment. */
 export async function tryStart(ctx: ClusterContext, request: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
-  const firstTry = await tryOnce(ctx, request, signal)
-  if (firstTry.kind !== 'failed') return firstTry
-  const secondTry = await tryOnce(ctx, request, signal)
-  return secondTry.kind === 'left-out' ? firstTry : secondTry
+  const firstResult = await tryOnce(ctx, request, signal)
+  if (firstResult.kind !== 'failed') return firstResult
+  const retryResult = await tryOnce(ctx, request, signal)
+  return retryResult.kind === 'left-out' ? firstResult : retryResult
 }
 
 async function tryOnce(ctx: ClusterContext, trialRequest: TrialOrder, signal: AbortSignal): Promise<TrialResult> {
   const preconditions = await inspectHostForTrial(ctx, trialRequest.node)
   if (preconditions.failure !== undefined)
     return { kind: 'failed', reason: `can't be started: ${preconditions.failure}`, losesData: false }
-  if (preconditions.leftOut !== undefined) return { kind: 'left-out', reason: preconditions.leftOut }
+  if (preconditions.skipReason !== undefined) return { kind: 'left-out', reason: preconditions.skipReason }
   const host = await ctx.hosts.host(trialRequest.node)
   const sandbox = await Sandbox.create(host, signal)
   try {
     await sandbox.prepare(preconditions, await trialRequest.listChanges(host, sandbox.folder))
-    return { kind: 'passed', notTried: await runTrial(ctx, trialRequest, preconditions, host, sandbox) }
+    return { kind: 'passed', untried: await runTrial(ctx, trialRequest, preconditions, host, sandbox) }
   } catch (error) {
     if (error instanceof TrialLeftOutError) return { kind: 'left-out', reason: error.message }
     if (!(error instanceof TrialFailedError)) throw error
@@ -73,7 +73,7 @@ const answerTimeoutMs = 60_000
 /** Returns what could not be tried. */
 async function runTrial(
   ctx: ClusterContext,
-  { node, liveState, hasOtherPrograms, maxBytes }: TrialOrder,
+  { node, liveState, hasOtherPrograms, maxDataBytes }: TrialOrder,
   preconditions: TrialPreconditions,
   host: Host,
   sandbox: Sandbox,
@@ -84,21 +84,21 @@ async function runTrial(
   const isDaemon = start.kind === 'daemon'
 
   // A server that looks for a leader writes no data, so the files can be read meanwhile.
-  const [treeOrError, socketsWhileLooking] = await Promise.all([
+  const [treeOrError, electionPhaseSockets] = await Promise.all([
     sandbox
       .streamData()
-      .then(tarStream => readTreeOfCopy(tarStream, maxBytes))
+      .then(tarStream => readTreeOfCopy(tarStream, maxDataBytes))
       .catch(errorMessage),
     ownServer?.electionPort ? sandbox.start([clientPort, ownServer.electionPort], isDaemon) : [],
   ])
-  if (ownServer && hasRetreatedToLoopback(ownServer.electionPort, socketsWhileLooking, preconditions.liveSockets))
+  if (ownServer && hasRetreatedToLoopback(ownServer.electionPort, electionPhaseSockets, preconditions.liveSockets))
     throw new TrialFailedError(
       `listens for the other members on loopback only, to which ${ownServer.host} resolves there`,
     )
   await sandbox.start([clientPort], isDaemon && !ownServer, listOnlyVoterLines(ownServer?.line))
   const trialContext = throughSandbox(ctx, host, sandbox)
   const trialState = await waitUntilServing(trialContext, node, sandbox)
-  const takenPort = findTakenPort([...socketsWhileLooking, ...(await sandbox.listSockets())], preconditions, liveState)
+  const takenPort = findTakenPort([...electionPhaseSockets, ...(await sandbox.listSockets())], preconditions, liveState)
   if (takenPort) throw new TrialFailedError(`needs port ${takenPort}, which another program has`)
   if (trialState.mode === 'standalone' && liveState?.mode === 'standalone' && trialState.zxid < liveState.zxid)
     throw new OtherTreeError(
@@ -108,27 +108,27 @@ async function runTrial(
   const hasDigestMd5 = await offersDigestMd5(trialContext, node, setup)
   if (hasOtherPrograms && liveState && !hasDigestMd5 && (await offersDigestMd5(ctx, node, setup)))
     throw new TrialFailedError('no longer lets clients log in with DIGEST-MD5')
-  const networkFeatures = omitFalse(
+  const untestedFeatures = omitFalse(
     !hasDigestMd5 && setup.properties?.has('java.security.auth.login.config') === true && 'logins with Kerberos',
-    ['sslQuorum', 'quorum.auth.enableSasl'].some(name => getZookeeperProperty(setup, name) === 'true') &&
+    ['sslQuorum', 'quorum.auth.enableSasl'].some(settingName => getZookeeperProperty(setup, settingName) === 'true') &&
       'TLS and logins between the members',
   )
-  return [...start.unitsNotTried, ...networkFeatures, ...(await tryLoginAndTree(ctx, trialContext, node, treeOrError))]
+  return [...start.unitsNotTried, ...untestedFeatures, ...(await tryLoginAndTree(ctx, trialContext, node, treeOrError))]
 }
 
 /** A server that logs why it hangs up, as for a missing key store, never looks idle. */
 const maxHangUps = 10
 
-function waitUntilServing(trial: ClusterContext, node: NodeName, sandbox: Sandbox): Promise<ZookeeperServerState> {
+function waitUntilServing(trialCtx: ClusterContext, node: NodeName, sandbox: Sandbox): Promise<ZookeeperServerState> {
   let hangUpCount = 0
   return sandbox.until('does not serve as the only voter', async () => {
     try {
-      return await sendSrvrCommand(await openZookeeperSocket(trial, node, answerTimeoutMs), answerTimeoutMs)
+      return await sendSrvrCommand(await openZookeeperSocket(trialCtx, node, answerTimeoutMs), answerTimeoutMs)
     } catch (error) {
       hangUpCount = error instanceof ZookeeperHangsUpError ? hangUpCount + 1 : 0
       if (hangUpCount >= maxHangUps) return sandbox.fail('closes connections without an answer')
-      const refusal = findRefusal(error)
-      return refusal && sandbox.fail(`refuses dcosctl (${refusal.message})`)
+      const refusalError = findRefusal(error)
+      return refusalError && sandbox.fail(`refuses dcosctl (${refusalError.message})`)
     }
   })
 }
@@ -190,11 +190,11 @@ export function hasRetreatedToLoopback(
   trialSockets: readonly ListeningSocket[],
   liveSockets: readonly ListeningSocket[],
 ): boolean {
-  const isReachable = (socket: ListeningSocket) => socket.port === electionPort && !isLoopback(socket)
+  const isPublicElectionSocket = (socket: ListeningSocket) => socket.port === electionPort && !isLoopback(socket)
   return (
-    liveSockets.some(socket => socket.isOwn && isReachable(socket)) &&
+    liveSockets.some(socket => socket.isOwn && isPublicElectionSocket(socket)) &&
     trialSockets.some(socket => socket.port === electionPort) &&
-    !trialSockets.some(isReachable)
+    !trialSockets.some(isPublicElectionSocket)
   )
 }
 

@@ -23,14 +23,14 @@ import { fetchNodeDcosInventory } from './inventory.ts'
 export async function findExhibitorTlsFilesInBackup(
   ctx: ClusterContext,
   node: NodeName,
-  identity: string | undefined,
+  ageIdentity: string | undefined,
 ): Promise<PinnedBackupObject> {
   const store = await ctx.store()
   const archiveName = `nodes/${node}.tar`
   const { newest } = await findNewestBackup(ctx, ({ manifest }) =>
     manifest.objects.some(({ name }) => name.startsWith(archiveName)),
   )
-  const source = newest && pinBackupObjectByName(store.where, newest.manifest, archiveName, { identity })
+  const source = newest && pinBackupObjectByName(store.where, newest.manifest, archiveName, { identity: ageIdentity })
   const tlsFiles = source && (await extractTlsFiles((await openBackupObjectPinnedByDigest(ctx, source)).plain()))
   if (source && exhibitorKeyStores.every(keyStoreName => tlsFiles?.has(keyStoreName))) return source
   throw refusedError(
@@ -48,15 +48,15 @@ const maxFileBytes = 1024 * 1024
  * is not trusted.
  */
 export async function extractTlsFiles(tarStream: AsyncIterable<unknown>): Promise<ReadonlyMap<string, Buffer>> {
-  const files = new Map<string, Buffer>()
+  const bytesByFileName = new Map<string, Buffer>()
   for await (const entry of readTarEntries(tarStream)) {
     const name = tlsFileNames.find(
       fileName => entry.header.name.replace(/^(\.\/)?/, '/') === `${exhibitorTlsFolder}/${fileName}`,
     )
-    if (name && entry.header.type === 'file') files.set(name, await readStreamToBuffer(entry, maxFileBytes))
+    if (name && entry.header.type === 'file') bytesByFileName.set(name, await readStreamToBuffer(entry, maxFileBytes))
     else for await (const _ of entry);
   }
-  return files
+  return bytesByFileName
 }
 
 /**

@@ -34,17 +34,17 @@ export const installNodeHandler: ActionHandler<'install-node'> = {
   /** Runs the install script on the node. A retry is safe: it moves aside whatever the previous attempt left. */
   async perform(action, ctx, stepContext) {
     const { node, version } = action
-    const label = 'install script'
+    const scriptLabel = 'install script'
     const { state } = await probeNodeScriptState(ctx, node, stepContext)
     if (!action.inRecovery && (state === 'absent' || state === 'claimed'))
       await recheckInstallerMatchesMasters(ctx, action)
     const script = buildInstallScript(action, `${oldInstallDir}/${stepContext.run}.${stepContext.attempt}`)
-    const outcome = await runOrReattachNodeScript(ctx, { node, script, label }, stepContext)
+    const outcome = await runOrReattachNodeScript(ctx, { node, script, label: scriptLabel }, stepContext)
     if (outcome.state !== 'ended' || outcome.exit !== 0)
-      throw new OperationError(`${describeScriptFailure(label, outcome)}.${formatLastScriptOutput(outcome)}`)
+      throw new OperationError(`${describeScriptFailure(scriptLabel, outcome)}.${formatLastScriptOutput(outcome)}`)
     if (await isInstalled(ctx, action)) return `${node} runs ${version}`
     throw new OperationError(
-      `${describeScriptFailure(label, outcome)}, but ${node} does not have all of DC/OS ${version}.${formatLastScriptOutput(outcome)}`,
+      `${describeScriptFailure(scriptLabel, outcome)}, but ${node} does not have all of DC/OS ${version}.${formatLastScriptOutput(outcome)}`,
     )
   },
 }
@@ -54,10 +54,10 @@ async function isInstalled(ctx: ClusterContext, { node, version }: Install): Pro
   return nodeStatus.version === version && !nodeStatus.brokenSwap
 }
 
-export const buildInstallScript = ({ role, url, sha256, resolvers }: Install, kept: string): string =>
+export const buildInstallScript = ({ role, url, sha256, resolvers }: Install, oldInstallFolder: string): string =>
   withVariables(installDcosScript, {
     base: dcosctlDataDirOnNode,
-    kept,
+    kept: oldInstallFolder,
     role,
     url,
     sha256,
@@ -71,7 +71,7 @@ interface MasterPackages {
 
 interface ServedScript {
   readonly url: string
-  readonly text: string
+  readonly scriptText: string
   /** The master that downloaded the script. */
   readonly viaMaster: NodeName
 }
@@ -88,12 +88,12 @@ const isEnough = (matchingCount: number, masterCount: number): boolean => matchi
  */
 export async function requireInstallerMatchesMasters(
   ctx: ClusterContext,
-  { url, text, viaMaster }: ServedScript,
+  { url, scriptText, viaMaster }: ServedScript,
   masters: readonly MasterPackages[],
   masterCount = masters.length,
-): Promise<{ readonly packages: string; readonly differing: readonly NodeName[] }> {
+): Promise<{ readonly packages: string; readonly differingMasters: readonly NodeName[] }> {
   const host = await ctx.hosts.host(viaMaster)
-  const packages = await hashInstallerPackageIds(text, url, listUrl => fetchScriptViaNode(host, listUrl)).catch(
+  const packages = await hashInstallerPackageIds(scriptText, url, listUrl => fetchScriptViaNode(host, listUrl)).catch(
     (error: unknown) => {
       if (!(error instanceof OperationError)) throw error
       throw refusedError(
@@ -102,10 +102,10 @@ export async function requireInstallerMatchesMasters(
       )
     },
   )
-  const differing = masters.filter(master => master.packages !== packages).map(({ name }) => name)
-  if (isEnough(masters.length - differing.length, masterCount)) return { packages, differing }
+  const differingMasters = masters.filter(master => master.packages !== packages).map(({ name }) => name)
+  if (isEnough(masters.length - differingMasters.length, masterCount)) return { packages, differingMasters }
   throw refusedError(
-    `${url} installs other packages than those on ${formatFullList(differing)}: it was generated for another cluster, or from another config.yaml.`,
+    `${url} installs other packages than those on ${formatFullList(differingMasters)}: it was generated for another cluster, or from another config.yaml.`,
     suggest`serve the bundle that the masters run; if dcosctl prepared it:  dcosctl upgrade finish`,
     suggest`or plan the reinstallation with their dcos_install.sh:  --script-url URL`,
   )
@@ -123,8 +123,8 @@ async function recheckInstallerMatchesMasters(ctx: ClusterContext, action: Actio
   const viaMaster = masterStatuses[0]?.name
   if (viaMaster === undefined || !isEnough(masterStatuses.length, peers.length))
     throw results.find(result => result.status === 'rejected')?.reason ?? new OperationError('there is no other master')
-  const text = await fetchScriptViaNode(await ctx.hosts.host(viaMaster), url)
-  if (sha256Hex(text) !== action.sha256)
+  const scriptText = await fetchScriptViaNode(await ctx.hosts.host(viaMaster), url)
+  if (sha256Hex(scriptText) !== action.sha256)
     throw refusedError(`${url} is not the script that the plan pinned.`, 'serve that script again')
-  await requireInstallerMatchesMasters(ctx, { url, text, viaMaster }, masterStatuses, peers.length)
+  await requireInstallerMatchesMasters(ctx, { url, scriptText, viaMaster }, masterStatuses, peers.length)
 }

@@ -58,52 +58,52 @@ export async function planNodeReinstall(
 ): Promise<DcosPlan> {
   const { accept, reason, identity } = flags
   const [node = nodeAlias] = await resolveNodeSelection(ctx, { names: [nodeAlias] })
-  const accepted =
+  const acceptedRisks =
     accept?.includes(emptyMachineAcceptFlagValue) && reason ? [{ what: emptyMachineAcceptFlagValue, by, reason }] : []
-  if (accepted.length > 0) ctx.mayBeEmpty?.add(node)
-  const masters = listMasterNames(ctx)
-  const otherMasters = masters.filter(master => master !== node)
-  const isMaster = masters.includes(node)
+  if (acceptedRisks.length > 0) ctx.mayBeEmpty?.add(node)
+  const masterNames = listMasterNames(ctx)
+  const otherMasters = masterNames.filter(master => master !== node)
+  const isMaster = masterNames.includes(node)
   if (isMaster) await assertOthersHealthy(ctx, node, otherMasters)
   const inventory = await fetchNodeDcosInventory(ctx, node)
   const role = determineRole(inventory, isMaster, flags.agent)
   const peers = await Promise.all(otherMasters.map(master => fetchNodeDcosInventory(ctx, master)))
-  const { script, packages, differing } = await pinScript(ctx, peers, flags['script-url'])
-  const options: ReinstallOptions = {
+  const { script, packages, differingMasters } = await pinScript(ctx, peers, flags['script-url'])
+  const reinstallOptions: ReinstallOptions = {
     cluster: ctx.file.cluster,
-    masters,
-    install: { do: 'install-node', node, address: ctx.nodes.get(node)?.address ?? '', role, ...script },
+    masters: masterNames,
+    installAction: { do: 'install-node', node, address: ctx.nodes.get(node)?.address ?? '', role, ...script },
     packages,
-    losses: omitFalse(
+    lossLines: omitFalse(
       inventory.hasPrograms && `What you changed in ${dcosInstallDir}. It is kept in ${oldInstallDir}.`,
       inventory.version !== undefined &&
         inventory.version !== script.version &&
         `DC/OS ${inventory.version}, which it has now. Data of a newer version may not open.`,
     ),
     notes: omitFalse<Note>(
-      reason !== undefined && accepted.length === 0 && `Reason: ${reason}`,
-      differing.length > 0 &&
-        changeNote(`${node} gets another configuration than that of ${formatFullList(differing)}.`),
+      reason !== undefined && acceptedRisks.length === 0 && `Reason: ${reason}`,
+      differingMasters.length > 0 &&
+        changeNote(`${node} gets another configuration than that of ${formatFullList(differingMasters)}.`),
       changeNote('Nothing is deleted. Data below /var/lib stays in use.'),
       stopNote('The installer restarts Docker and journald.'),
     ),
-    accepted,
+    accepted: acceptedRisks,
     timeouts: getGateTimeouts(ctx.file),
   }
-  if (!isMaster) return planAgentReinstall(ctx, inventory, options, identity)
+  if (!isMaster) return planAgentReinstall(ctx, inventory, reinstallOptions, identity)
   const lacking = [...new Set(peers.flatMap(peer => peer.ownFiles))].filter(path => !inventory.ownFiles.includes(path))
-  const losses = omitFalse(
-    ...options.losses,
+  const lossLines = omitFalse(
+    ...reinstallOptions.lossLines,
     !inventory.hasZookeeper &&
       `Its own copy of the cluster's data, unless you first mount its disk. It gets a new one from ${formatFullList(otherMasters)}.`,
     ...lacking.map(path => `What you put into ${path}. Other masters have it; see nodes/${node}.tar in a backup.`),
   )
-  const needsTls = !inventory.hasTls && peers.some(otherMaster => otherMaster.hasTls)
+  const needsTlsFiles = !inventory.hasTls && peers.some(otherMaster => otherMaster.hasTls)
   return buildReinstallMasterPlan(
-    { ...options, losses },
+    { ...reinstallOptions, lossLines },
     {
-      tls: needsTls ? await findExhibitorTlsFilesInBackup(ctx, node, identity) : undefined,
-      agents: (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active'),
+      tls: needsTlsFiles ? await findExhibitorTlsFilesInBackup(ctx, node, identity) : undefined,
+      workingAgents: (await discoverAgents(ctx)).filter(({ standing }) => standing === 'active'),
       marathon: await discoverMarathon(ctx),
     },
   )
@@ -141,7 +141,7 @@ function determineRole(
   return agentKind === 'public' ? 'slave_public' : 'slave'
 }
 
-async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventory[], givenUrl: string | undefined) {
+async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventory[], urlFlag: string | undefined) {
   const [firstMaster] = masters
   if (!firstMaster?.version || !firstMaster.commit || masters.some(({ commit }) => commit !== firstMaster.commit)) {
     const versionTexts = masters.map(
@@ -156,29 +156,29 @@ async function pinScript(ctx: ClusterContext, masters: readonly NodeDcosInventor
   const { name, version, commit, bootstrapUrl = '', resolvers } = firstMaster
   if (isOlderMesosVersion(version, '1.10'))
     throw refusedError(`The masters run DC/OS ${version}, and this needs 1.10 or newer.`, manualReinstallSuggestion)
-  const url = givenUrl ?? `${bootstrapUrl}/dcos_install.sh`
-  const scriptUrlHint = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
-  if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, scriptUrlHint)
+  const url = urlFlag ?? `${bootstrapUrl}/dcos_install.sh`
+  const urlSuggestion = suggest`say where the dcos_install.sh of ${version} is served:  --script-url URL`
+  if (!webUrlSchema.safeParse(url).success) throw usageError(`${url} is not an http or https URL.`, urlSuggestion)
   // The script runs as root, so a single master must not be able to choose its URL.
-  if (!givenUrl && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
-    throw refusedError('The masters name different bootstrap hosts.', scriptUrlHint)
-  const text = await fetchScriptViaNode(await ctx.hosts.host(name), url).catch((error: unknown) => {
+  if (!urlFlag && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
+    throw refusedError('The masters name different bootstrap hosts.', urlSuggestion)
+  const scriptText = await fetchScriptViaNode(await ctx.hosts.host(name), url).catch((error: unknown) => {
     throw refusedError(
       `${name} ${errorMessage(error)}.`,
       'start the web server on the bootstrap host',
-      prefixSuggestion('or ', scriptUrlHint),
+      prefixSuggestion('or ', urlSuggestion),
     )
   })
-  const scriptCommit = parseInstallScriptCommit(text)
-  if (!scriptCommit) throw refusedError(`${url} is not a dcos_install.sh.`, scriptUrlHint)
+  const scriptCommit = parseInstallScriptCommit(scriptText)
+  if (!scriptCommit) throw refusedError(`${url} is not a dcos_install.sh.`, urlSuggestion)
   if (scriptCommit !== commit)
     throw refusedError(
       `${url} does not install ${version}, which the masters run: its commit is ${scriptCommit.slice(0, 12)}, theirs is ${commit.slice(0, 12)}.`,
       suggest`if you have just upgraded the masters:  dcosctl upgrade finish`,
-      prefixSuggestion('or ', scriptUrlHint),
+      prefixSuggestion('or ', urlSuggestion),
     )
-  const packageMatch = await requireInstallerMatchesMasters(ctx, { url, text, viaMaster: name }, masters)
-  return { script: { version, url, sha256: sha256Hex(text), resolvers }, ...packageMatch }
+  const packageMatch = await requireInstallerMatchesMasters(ctx, { url, scriptText, viaMaster: name }, masters)
+  return { script: { version, url, sha256: sha256Hex(scriptText), resolvers }, ...packageMatch }
 }
 
 /** Plans an agent's reinstallation, and what happens to its tasks, data and id. */
@@ -188,7 +188,7 @@ async function planAgentReinstall(
   options: ReinstallOptions,
   ageIdentityFile: string | undefined,
 ): Promise<DcosPlan> {
-  const { node, address } = options.install
+  const { node, address } = options.installAction
   const mesos = await getMesosLeaderClient(ctx)
   const [{ agents }, lostAgents, version, reservations] = await Promise.all([
     fetchAgents(ctx),
@@ -196,45 +196,45 @@ async function planAgentReinstall(
     fetchMesosVersion(mesos),
     fetchReservations(mesos),
   ])
-  const listedAgents = agents.filter(agent => agent.address === address)
-  const oldIds = [...listedAgents, ...lostAgents.filter(({ host }) => 'address' in host && host.address === address)]
+  const agentsAtAddress = agents.filter(agent => agent.address === address)
+  const oldIds = [...agentsAtAddress, ...lostAgents.filter(({ host }) => 'address' in host && host.address === address)]
     .map(({ id }) => id)
     .filter(agentId => agentId !== inventory.agentId)
   const lostVolumeIds = reservations.agents
     .filter(({ id }) => oldIds.includes(id))
     .flatMap(({ resources }) => resources.flatMap(({ resource }) => getPersistentVolumeId(resource) ?? []))
-  const liveAgent = listedAgents.find(({ id }) => id === inventory.agentId)
-  const runs = liveAgent !== undefined && liveAgent.standing !== 'not active' && inventory.activeUnits.length > 0
+  const liveAgent = agentsAtAddress.find(({ id }) => id === inventory.agentId)
+  const isRunning = liveAgent !== undefined && liveAgent.standing !== 'not active' && inventory.activeUnits.length > 0
   const canDrain =
-    runs && [version, liveAgent.version ?? version].every(each => !isOlderMesosVersion(each, minDrainMesosVersion))
-  const drain = canDrain ? await discoverDrainOptions(ctx, { names: [node] }) : undefined
-  const activeAs = runs && liveAgent.standing === 'active' ? liveAgent.id : undefined
+    isRunning && [version, liveAgent.version ?? version].every(each => !isOlderMesosVersion(each, minDrainMesosVersion))
+  const drainOptions = canDrain ? await discoverDrainOptions(ctx, { names: [node] }) : undefined
+  const activeId = isRunning && liveAgent.standing === 'active' ? liveAgent.id : undefined
   const isNew = inventory.agentId === undefined
   const canMarkGone = !isOlderMesosVersion(version, minMarkGoneMesosVersion)
   const unknownHostCount = lostAgents.filter(({ host }) => 'unknown' in host).length
   return buildReinstallAgentPlan(
     {
       ...options,
-      losses: omitFalse(
+      lossLines: omitFalse(
         isNew &&
           'Its id, tasks, reservations and persistent volumes. If they are on a disk that is not mounted, mount it first.',
         ...lostVolumeIds.map(volumeId => `The volume ${sanitizeName(volumeId)}.`),
         (isNew || !inventory.hasPrograms) &&
           !inventory.ownFiles.includes(agentSettingsFiles.attributes) &&
           `Its attributes, unless you first write them to ${agentSettingsFiles.attributes}.`,
-        ...(drain?.endingTasks ?? []).map(impactText => `Tasks of ${impactText}.`),
-        drain?.hasOthers === false && 'NO OTHER AGENT is active: nothing can start elsewhere.',
+        ...(drainOptions?.endingTasks ?? []).map(impactText => `Tasks of ${impactText}.`),
+        drainOptions?.hasOthers === false && 'NO OTHER AGENT is active: nothing can start elsewhere.',
         !isNew &&
-          !drain &&
-          `Tasks that still run there may end: ${runs ? 'its Mesos is too old to drain it' : "it can't be drained while it is down"}.`,
-        ...options.losses,
+          !drainOptions &&
+          `Tasks that still run there may end: ${isRunning ? 'its Mesos is too old to drain it' : "it can't be drained while it is down"}.`,
+        ...options.lossLines,
       ),
       notes: omitFalse<Note>(
         ...options.notes,
         isNew
           ? changeNote(`${node} gets a new id, and takes tasks at once.`)
           : changeNote(`${node} keeps its id and its persistent volumes.`),
-        !isNew && !activeAs && `If it was drained, it stays drained until you run \`dcosctl node activate ${node}\`.`,
+        !isNew && !activeId && `If it was drained, it stays drained until you run \`dcosctl node activate ${node}\`.`,
         isNew && !canMarkGone && `Mesos ${version} forgets the old id only after two weeks.`,
         isNew &&
           canMarkGone &&
@@ -242,6 +242,6 @@ async function planAgentReinstall(
           `Mesos has lost ${formatCount(unknownHostCount, 'agent')} whose host is not known. If ${node} is among them, use \`dcosctl agent forget\` afterwards.`,
       ),
     },
-    { drain, activeAs, oldIds: canMarkGone ? oldIds : [] },
+    { drainOptions, activeId, oldAgentIds: canMarkGone ? oldIds : [] },
   )
 }

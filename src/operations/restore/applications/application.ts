@@ -30,7 +30,7 @@ export interface RestoredInstallation {
   /** The path below which it keeps its znodes. */
   readonly root: string
   /** How to stop it, if it is a part of the cluster. */
-  readonly stop: string | undefined
+  readonly stopInstruction: string | undefined
   readonly backup: ApplicationZnodes
   /** Empty if ZooKeeper can't be read. */
   readonly live: ApplicationZnodes
@@ -41,14 +41,14 @@ export interface RestoredInstallation {
   /** True if this path below the root is part of the restore. The root itself is ''. */
   covers(relativePath: string): boolean
   /** The path below the root at which the restore begins; '' if it covers the root. */
-  readonly beginsAt: string
+  readonly restoreStartPath: string
 }
 
 /** The operator's choices, and the times against which they are checked. */
 export interface ApplicationOptions {
   readonly isExact: boolean
   readonly keepsKafkaMessages: boolean
-  readonly kafkaReplicas: readonly KafkaLogDirReport[]
+  readonly kafkaLogDirReports: readonly KafkaLogDirReport[]
   readonly backupTimeMs: number
   readonly nowMs: number
 }
@@ -74,15 +74,15 @@ export interface Application {
   readonly id: string
   readonly name: string
   /** A path is the root of an installation if all of these exist below it. */
-  readonly markers: readonly string[]
+  readonly markerPaths: readonly string[]
   /** DC/OS' own installation, which needs no markers. */
-  readonly onDcos?: KnownInstallation
+  readonly dcosInstallation?: KnownInstallation
   /**
    * The znodes to read, where `*` is any name. All below the first name of a pattern counts as the application's data.
    */
   readonly znodes: readonly string[]
   /** The pattern of the ephemeral znodes that its running servers have. */
-  readonly serverZnodes: string
+  readonly serverZnodePattern: string
   /** Returns the name of the server that owns such a znode. */
   nameServer(serverZnodePath: string, znodes: ApplicationZnodes): string
   /** Set if a restore under running servers loses data, and is refused. */

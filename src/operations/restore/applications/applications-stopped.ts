@@ -31,8 +31,8 @@ export const applicationsStoppedCheck: GateCheck<'applications-stopped'> = async
     return problem ? { well: false, wanted, ...problem } : { well: true, wanted, saw: `no server of ${namesText} runs` }
   } catch (error) {
     if (error instanceof ZookeeperRefusedError) {
-      const remedy = prefixSuggestion(`let dcosctl log in; or stop ${namesText}, then ZooKeeper, and `, planAgain)
-      return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy }
+      const suggestion = prefixSuggestion(`let dcosctl log in; or stop ${namesText}, then ZooKeeper, and `, planAgain)
+      return { well: false, unknown: true, wanted, saw: errorMessage(error), remedy: suggestion }
     }
     if (!(error instanceof NoZookeeperServerError)) throw error
     if (applications.every(({ mayBeUnreadable }) => mayBeUnreadable))
@@ -57,7 +57,7 @@ async function readLiveTrees(
     if (!(error instanceof ZookeeperRefusedError) || listMastersWithShell(ctx).length === 0) throw error
     const { trees } = await readCurrentMemberZnodeTrees(ctx)
     if (trees.length === 0) throw error
-    return mapParallel(trees, 1, ({ state }) => collectApplicationZnodes(state))
+    return mapParallel(trees, 1, ({ dataTree }) => collectApplicationZnodes(dataTree))
   }
 }
 
@@ -71,7 +71,7 @@ function queryZookeeper(
     // A client can serve only one walk at a time.
     for (const { id, roots } of applications) {
       const application = findApplication(id)
-      const znodePatterns = [application?.serverZnodes, application?.mustBeStopped?.startCounter].flatMap(
+      const znodePatterns = [application?.serverZnodePattern, application?.mustBeStopped?.startCounter].flatMap(
         pattern => pattern ?? [],
       )
       await readZnodesByPatterns(client, roots, znodePatterns, collector)
@@ -81,7 +81,7 @@ function queryZookeeper(
   return withBatchClient(ctx, readTree, { signal })
 }
 
-const findApplication = (id: string): Application | undefined => knownApplications.find(app => app.id === id)
+const findApplication = (appId: string): Application | undefined => knownApplications.find(app => app.id === appId)
 
 function findProblem(liveTree: ApplicationZnodeCollector, stoppedApp: StoppedApplication): Problem | undefined {
   const { id, name, roots, startCounters } = stoppedApp
@@ -97,10 +97,10 @@ function findProblem(liveTree: ApplicationZnodeCollector, stoppedApp: StoppedApp
         : suggest`stop ${name}, then:  dcosctl run resume`,
     }
   for (const root of counterPath === undefined ? [] : roots) {
-    const value = parseZnodeCounter(liveTree.get(application, root).get(counterPath ?? '')?.text)
+    const liveCount = parseZnodeCounter(liveTree.get(application, root).get(counterPath ?? '')?.text)
     const planned = startCounters.find(({ path }) => path === joinZnodePath(root, counterPath ?? ''))
-    if (planned && value !== undefined && !planned.values.includes(value))
-      return { saw: `${name} has run since the plan was made: ${planned.path} is ${value} now`, remedy: planAgain }
+    if (planned && liveCount !== undefined && !planned.values.includes(liveCount))
+      return { saw: `${name} has run since the plan was made: ${planned.path} is ${liveCount} now`, remedy: planAgain }
   }
   return undefined
 }

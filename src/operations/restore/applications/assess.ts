@@ -41,7 +41,7 @@ export interface ZookeeperRestoreFacts {
   /** For a merge, the paths that it would change. Other restores may change all below `root`. */
   readonly changedPaths?: readonly string[] | undefined
   /** True if the znodes are restored to another path. */
-  readonly isCopy?: boolean
+  readonly isToOtherPath?: boolean
   /** The installations that are a part of the cluster, by the id of their application. */
   readonly installationById?: ReadonlyMap<string, KnownInstallation>
 }
@@ -89,7 +89,7 @@ export function assessApplications(
     ...toNoteFields([
       ...stillRunningRisks.map(({ description }) => lossNote(description)),
       ...findings.flatMap(({ notes = [] }) => notes),
-      ...detectedApps.flatMap(({ application, copies }) => describeCopies(application, copies)),
+      ...detectedApps.flatMap(({ application, unusedCopyRoots }) => describeCopies(application, unusedCopyRoots)),
     ]),
     followUps: findings.flatMap(({ followUps = [] }) => followUps),
     edits,
@@ -119,44 +119,44 @@ function findInstallations(
   application: Application,
   facts: ZookeeperRestoreFacts,
   options: ApplicationOptions,
-): { readonly installations: readonly RestoredInstallation[]; readonly copies: readonly string[] } {
-  const { backup, liveTrees, root: top, mode, changedPaths, isCopy } = facts
+): { readonly installations: readonly RestoredInstallation[]; readonly unusedCopyRoots: readonly string[] } {
+  const { backup, liveTrees, root: top, mode, changedPaths, isToOtherPath } = facts
   const liveRoots = new Set(liveTrees.flatMap(tree => tree.listRoots(application)))
-  const knownInstall = facts.installationById?.get(application.id)
-  const dcosRoots = knownInstall ? [knownInstall.root] : []
-  const ownedNames = listOwnedNames(application)
-  const changedRoots = changedPaths && listRootsOfPaths(changedPaths, ownedNames)
+  const dcosInstallation = facts.installationById?.get(application.id)
+  const dcosRoots = dcosInstallation ? [dcosInstallation.root] : []
+  const topZnodeNames = listOwnedNames(application)
+  const changedRoots = changedPaths && listRootsOfPaths(changedPaths, topZnodeNames)
   const hasListedDisks = (root: string) => application.hasListedDisks?.(options, backup.get(application, root))
   const isTouched = (root: string) => {
     const overlapsRestore = isAtOrBelow(root, top) || isAtOrBelow(top, root)
     if (!overlapsRestore || (!application.mustBeStopped && root !== '/')) return overlapsRestore
     // A merge that has nothing left to take from the backup may still have topics to take from the disks.
     if (changedRoots && !hasListedDisks(root)) return changedRoots.has(root)
-    return isAtOrBelow(root, top) || ownedNames.some(ownedName => isAtOrBelow(top, joinZnodePath(root, ownedName)))
+    return isAtOrBelow(root, top) || topZnodeNames.some(ownedName => isAtOrBelow(top, joinZnodePath(root, ownedName)))
   }
   const roots = [...new Set([...backup.listRoots(application), ...liveRoots, ...dcosRoots])].filter(isTouched).sort()
   // Nobody runs on a new copy, unless the operator lists its brokers.
   const isUnusedCopy = (root: string) =>
-    isCopy && !liveRoots.has(root) && !dcosRoots.includes(root) && !application.hasListedDisks?.(options)
+    isToOtherPath && !liveRoots.has(root) && !dcosRoots.includes(root) && !application.hasListedDisks?.(options)
   const isReplacing = mode === 'mirror' || mode === 'whole'
   const installations = roots
     .filter(root => !isUnusedCopy(root))
     // Only a mirror or a whole restore changes an installation that the backup lacks.
-    .filter(root => isReplacing || isCopy || dcosRoots.includes(root) || backup.get(application, root).size > 0)
+    .filter(root => isReplacing || isToOtherPath || dcosRoots.includes(root) || backup.get(application, root).size > 0)
     .map((root): RestoredInstallation => {
-      const [liveZnodes = new Map(), ...otherViews] = liveTrees.map(tree => tree.get(application, root))
+      const [liveZnodes = new Map(), ...otherMembersZnodes] = liveTrees.map(tree => tree.get(application, root))
       return {
         root,
-        stop: root === knownInstall?.root ? knownInstall.stop : undefined,
+        stopInstruction: root === dcosInstallation?.root ? dcosInstallation.stop : undefined,
         backup: backup.get(application, root),
         live: liveZnodes,
-        isLiveDisputed: otherViews.some(tree => !isSameZnodes(liveZnodes, tree)),
+        isLiveDisputed: otherMembersZnodes.some(otherZnodes => !isSameZnodes(liveZnodes, otherZnodes)),
         mode,
         covers: relativePath => isAtOrBelow(joinZnodePath(root, relativePath), top),
-        beginsAt: isAtOrBelow(root, top) ? '' : top.slice(root === '/' ? 1 : root.length + 1),
+        restoreStartPath: isAtOrBelow(root, top) ? '' : top.slice(root === '/' ? 1 : root.length + 1),
       }
     })
-  return { installations, copies: roots.filter(isUnusedCopy) }
+  return { installations, unusedCopyRoots: roots.filter(isUnusedCopy) }
 }
 
 /** Returns every path that has one of these names as a child, on the way to one of the paths. */
@@ -165,14 +165,14 @@ function listRootsOfPaths(paths: readonly string[], ownedNames: readonly string[
   return new Set(paths.flatMap(path => [...path.matchAll(namePattern)].map(({ index }) => path.slice(0, index) || '/')))
 }
 
-const isSameZnodes = (a: ApplicationZnodes, b: ApplicationZnodes): boolean =>
-  a.size === b.size && [...a].every(([path, { text }]) => b.has(path) && b.get(path)?.text === text)
+const isSameZnodes = (znodes: ApplicationZnodes, b: ApplicationZnodes): boolean =>
+  znodes.size === b.size && [...znodes].every(([path, { text }]) => b.has(path) && b.get(path)?.text === text)
 
-const describeCopies = ({ name, mustBeStopped }: Application, roots: readonly string[]): readonly string[] =>
+const describeCopies = ({ name, mustBeStopped }: Application, copyRoots: readonly string[]): readonly string[] =>
   omitFalse(
     mustBeStopped !== undefined &&
-      roots.length > 0 &&
-      `${formatShortList(roots)} will be an exact copy of ${name}'s data. Start no server on it that has run since the backup.`,
+      copyRoots.length > 0 &&
+      `${formatShortList(copyRoots)} will be an exact copy of ${name}'s data. Start no server on it that has run since the backup.`,
   )
 
 const formatRoots = (installations: readonly RestoredInstallation[]): string =>
@@ -208,19 +208,19 @@ function askWhetherStopped(
   options: ApplicationOptions,
 ): readonly ApplicationRisk[] {
   const { id, name, mustBeStopped } = application
-  const unseen =
+  const unverifiedInstallations =
     mustBeStopped && !isRunningAccepted
       ? installations.filter(
           install => !mustBeStopped.showsServers(install) && !mustBeStopped.wasSeenStopped?.(install, options),
         )
       : []
-  if (unseen.length === 0) return []
-  const servers = [...new Set(unseen.flatMap(({ backup }) => listServers(application, backup)))]
-  const serversNote = servers.length > 0 ? ` At the time of the backup it had ${servers.join(', ')}.` : ''
+  if (unverifiedInstallations.length === 0) return []
+  const serverNames = [...new Set(unverifiedInstallations.flatMap(({ backup }) => listServers(application, backup)))]
+  const serversNote = serverNames.length > 0 ? ` At the time of the backup it had ${serverNames.join(', ')}.` : ''
   return [
     {
       name: getIsStoppedRiskName(id),
-      description: `Is ${name} stopped? ZooKeeper does not show whether it uses the data at ${formatRoots(unseen)} now.${serversNote}`,
+      description: `Is ${name} stopped? ZooKeeper does not show whether it uses the data at ${formatRoots(unverifiedInstallations)} now.${serversNote}`,
       suggestions: [suggest`stop ${name} on all its servers, then add:  --accept ${getIsStoppedRiskName(id)}`],
       safeFlag: { name: 'accept', value: getIsStoppedRiskName(id) },
     },
@@ -228,19 +228,19 @@ function askWhetherStopped(
 }
 
 function refuseOpenRisks(risks: readonly ApplicationRisk[], acceptedRisks: readonly AcceptedRisk[]): void {
-  const openRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
-  if (openRisks.length === 0) return
-  const next = uniqueSuggestions(openRisks.flatMap(({ suggestions }) => suggestions))
-  const safeFlags = openRisks.flatMap(({ safeFlag }) => safeFlag ?? [])
-  const safeWays = uniqueSuggestions(openRisks.flatMap(({ suggestions }) => suggestions.slice(0, 1)))
+  const unacceptedRisks = risks.filter(({ name }) => !isAccepted(acceptedRisks, name))
+  if (unacceptedRisks.length === 0) return
+  const next = uniqueSuggestions(unacceptedRisks.flatMap(({ suggestions }) => suggestions))
+  const safeFlags = unacceptedRisks.flatMap(({ safeFlag }) => safeFlag ?? [])
+  const safeWays = uniqueSuggestions(unacceptedRisks.flatMap(({ suggestions }) => suggestions.slice(0, 1)))
   throw new DcosctlError('REFUSED', {
-    what: openRisks.map(({ description }) => description),
+    what: unacceptedRisks.map(({ description }) => description),
     state: 'Nothing was changed.',
     next: [...next, ...omitFalse(acceptedRisks.length === 0 && suggest`with --accept, also add:  --reason '…'`)],
     // The whole command never accepts a loss that the operator could avoid.
-    ...(safeFlags.length === openRisks.length && {
+    ...(safeFlags.length === unacceptedRisks.length && {
       missingFlags: safeFlags,
-      brief: { next: safeWays, ...(safeWays.length < next.length && { seeMore: '--verbose shows other ways.' }) },
+      briefError: { next: safeWays, ...(safeWays.length < next.length && { seeMore: '--verbose shows other ways.' }) },
     }),
   })
 }

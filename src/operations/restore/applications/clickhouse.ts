@@ -14,36 +14,36 @@ const rebuildMetadata = shell`SYSTEM RESTORE REPLICA db.table`
 export const clickhouseApplication: Application = {
   id: 'clickhouse',
   name: 'ClickHouse',
-  markers: ['replicas', 'block_numbers', 'metadata'],
+  markerPaths: ['replicas', 'block_numbers', 'metadata'],
   znodes: [
     parts,
     'replicas/*/is_active',
     'replicas/*/host',
     ...'block_numbers blocks columns leader_election log metadata mutations quorum temp'.split(' '),
   ],
-  serverZnodes: 'replicas/*/is_active',
+  serverZnodePattern: 'replicas/*/is_active',
   nameServer(serverZnodePath, znodes) {
     const replicaPath = serverZnodePath.slice(0, serverZnodePath.lastIndexOf('/'))
-    const host = /^host: (.+)$/m.exec(znodes.get(`${replicaPath}/host`)?.text ?? '')?.[1]
-    return `replica ${getZnodeName(replicaPath)}${host === undefined ? '' : ` on ${host}`}`
+    const replicaHost = /^host: (.+)$/m.exec(znodes.get(`${replicaPath}/host`)?.text ?? '')?.[1]
+    return `replica ${getZnodeName(replicaPath)}${replicaHost === undefined ? '' : ` on ${replicaHost}`}`
   },
   mustBeStopped: {
     reason: 'It would give new rows the numbers of parts that it has already.',
     showsServers: ({ live }) => hasMarkers(clickhouseApplication, live),
   },
-  assess(tables) {
-    const rootsText = formatShortList(tables.map(({ root }) => root))
-    const description = `This restores the metadata of ${formatCount(tables.length, 'ClickHouse table')} (${rootsText}). ${describeNewerParts(tables)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
+  assess(tableInstallations) {
+    const rootsText = formatShortList(tableInstallations.map(({ root }) => root))
+    const riskDescription = `This restores the metadata of ${formatCount(tableInstallations.length, 'ClickHouse table')} (${rootsText}). ${describeNewerParts(tableInstallations)} ClickHouse moves such parts to detached/, so their rows are missing from the table. If they are many, it does not start until force_restore_data is set.`
     return [
       {
         notes: [
-          lossNote(description),
+          lossNote(riskDescription),
           `ClickHouse 21.7 and later can instead rebuild lost metadata from the parts, and keep all rows: ${rebuildMetadata}.`,
         ],
         risks: [
           {
             name: applicationRisks.loseClickhouseParts,
-            description,
+            description: riskDescription,
             suggestions: [
               suggest`to keep all rows, leave these paths out. If they are lost, run on each replica (21.7 and later):  ${rebuildMetadata}`,
               'or, before 21.7, create the replicated table again and attach its parts',
@@ -62,14 +62,14 @@ export const clickhouseApplication: Application = {
 function describeNewerParts(tables: readonly RestoredInstallation[]): string {
   if (!tables.every(({ live }) => hasMarkers(clickhouseApplication, live)))
     return 'It lacks all parts that were written since the backup.'
-  const lostParts = tables.flatMap(table => [
+  const lostPartNames = tables.flatMap(table => [
     ...new Set(
       listMatchingPaths(table.live, parts)
         .filter(path => !getRestoredZnode(table, path))
         .map(getZnodeName),
     ),
   ])
-  return lostParts.length > 0
-    ? `It lacks ${formatCount(lostParts.length, 'newer part')} (${formatShortList(lostParts)}).`
+  return lostPartNames.length > 0
+    ? `It lacks ${formatCount(lostPartNames.length, 'newer part')} (${formatShortList(lostPartNames)}).`
     : 'It may not fit parts that were written or merged since the backup.'
 }

@@ -14,18 +14,18 @@ export function mergeZnodeEdits(
   editSets: readonly Partial<ZnodeEdits>[],
   installations: readonly RestoredInstallation[] | undefined,
 ): ZnodeEdits | undefined {
-  const dataEdits = editSets.flatMap(edits => edits.set ?? [])
+  const setDataEdits = editSets.flatMap(edits => edits.set ?? [])
   const leftOutPaths = editSets.flatMap(edits => edits.leaveOut ?? [])
   const keptPaths = new Set(editSets.flatMap(edits => edits.keep ?? []))
   for (const { root, backup, live } of installations ?? []) {
-    const isKept = (path: string) => isAtOrBelowAny(joinZnodePath(root, path), keptPaths)
-    for (const [path, { text }] of live)
-      if (text !== undefined && text !== backup.get(path)?.text && isKept(path))
-        dataEdits.push({ path: joinZnodePath(root, path), data: text })
+    const isKept = (relativePath: string) => isAtOrBelowAny(joinZnodePath(root, relativePath), keptPaths)
+    for (const [relativePath, { text }] of live)
+      if (text !== undefined && text !== backup.get(relativePath)?.text && isKept(relativePath))
+        setDataEdits.push({ path: joinZnodePath(root, relativePath), data: text })
     for (const path of backup.keys()) if (!live.has(path) && isKept(path)) leftOutPaths.push(joinZnodePath(root, path))
   }
   const mergedEdits = {
-    set: dataEdits.toSorted((a, b) => (a.path < b.path ? -1 : 1)),
+    set: setDataEdits.toSorted((a, b) => (a.path < b.path ? -1 : 1)),
     leaveOut: leftOutPaths.toSorted(),
     keep: installations ? [] : [...keptPaths].sort(),
   }

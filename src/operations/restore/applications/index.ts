@@ -18,11 +18,11 @@ export const knownApplications: readonly Application[] = [
 ]
 
 export const dcosInstallations: ReadonlyMap<string, KnownInstallation> = new Map(
-  knownApplications.flatMap(({ id, onDcos }) => (onDcos ? [[id, onDcos]] : [])),
+  knownApplications.flatMap(({ id, dcosInstallation }) => (dcosInstallation ? [[id, dcosInstallation]] : [])),
 )
 
 /** Returns warnings for the services that have no file here, and that write at, above or below `root`. */
-export const warnOfDcosServices = (root: ByteString, descendants: Iterable<ByteString>): readonly string[] =>
-  findZnodeInUseWarnings(root, descendants).map(({ path, owner, first }) =>
-    formatStopFirstNote(znodeKeyToPath(path), owner, first),
+export const warnOfDcosServices = (root: ByteString, descendantPaths: Iterable<ByteString>): readonly string[] =>
+  findZnodeInUseWarnings(root, descendantPaths).map(({ path, contents, first }) =>
+    formatStopFirstNote(znodeKeyToPath(path), contents, first),
   )

@@ -26,7 +26,7 @@ const pendingRequests = ['admin/delete_topics/*', 'admin/reassign_partitions', '
 export const kafkaApplication: Application = {
   id: 'kafka',
   name: 'Kafka',
-  markers: ['brokers/ids', 'brokers/topics'],
+  markerPaths: ['brokers/ids', 'brokers/topics'],
   znodes: [
     'brokers/ids/*',
     'brokers/topics/*/partitions/*/state',
@@ -38,23 +38,23 @@ export const kafkaApplication: Application = {
     ...'controller controller_epoch latest_producer_id_block migration feature consumers delegation_token'.split(' '),
     ...'isr_change_notification log_dir_event_notification kafka-acl-changes kafka-acl-extended-changes'.split(' '),
   ],
-  serverZnodes: 'brokers/ids/*',
-  nameServer: (path, znodes) => nameKafkaBroker(getZnodeName(path), znodes),
+  serverZnodePattern: 'brokers/ids/*',
+  nameServer: (serverZnodePath, znodes) => nameKafkaBroker(getZnodeName(serverZnodePath), znodes),
   mustBeStopped: {
     reason: 'Its brokers remember newer epochs, and would ignore their controller or lose messages.',
     showsServers: installation => isSameKafkaCluster(installation) && installation.live.has('brokers/ids'),
     wasSeenStopped(kafka, options) {
-      const seen = listOwnReports(kafka, options).flatMap(({ broker, source }) =>
-        source ? `brokers/ids/${broker}` : [],
+      const seen = listOwnReports(kafka, options).flatMap(({ brokerId, source }) =>
+        source ? `brokers/ids/${brokerId}` : [],
       )
       return seen.length > 0 && listMatchingPaths(kafka.backup, 'brokers/ids/*').every(path => seen.includes(path))
     },
     startCounter: 'controller_epoch',
   },
-  hasListedDisks: ({ kafkaReplicas }, backupZnodes) =>
-    kafkaReplicas.some(report => !backupZnodes || belongsToCluster(report, readKafkaClusterId(backupZnodes))),
+  hasListedDisks: ({ kafkaLogDirReports }, backupZnodes) =>
+    kafkaLogDirReports.some(report => !backupZnodes || belongsToCluster(report, readKafkaClusterId(backupZnodes))),
   assess(installations, options) {
-    for (const hostReports of Map.groupBy(options.kafkaReplicas, ({ source }) => source?.host).values())
+    for (const hostReports of Map.groupBy(options.kafkaLogDirReports, ({ source }) => source?.host).values())
       refuseListOfOtherCluster(installations, hostReports)
     return installations.flatMap(installation => assessKafka(installation, options))
   },
@@ -87,9 +87,9 @@ function refuseListOfOtherCluster(
 
 function describeNewClusterId(kafka: RestoredInstallation): ApplicationFindings {
   const backupClusterId = readKafkaClusterId(kafka.backup)
-  const liveId = readKafkaClusterId(kafka.live)
-  if (liveId === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
-  const note = `${nameKafka(kafka.root)} gets the cluster id ${backupClusterId} in place of ${liveId}. Only brokers with that id in their meta.properties start.`
+  const liveClusterId = readKafkaClusterId(kafka.live)
+  if (liveClusterId === undefined || isSameKafkaCluster(kafka) || !kafka.covers('cluster/id')) return {}
+  const note = `${nameKafka(kafka.root)} gets the cluster id ${backupClusterId} in place of ${liveClusterId}. Only brokers with that id in their meta.properties start.`
   return { notes: [note] }
 }
 
@@ -99,7 +99,7 @@ function assessKafka(kafka: RestoredInstallation, options: ApplicationOptions): 
   const logDirReports = selectKafkaReplicas(kafka, options)
   const counterFindings = advanceKafkaCounters(kafka, logDirReports, options)
   const topicFindings = planKafkaTopics(kafka, logDirReports, counterFindings.controllerEpoch, options)
-  const settingFindings = compareKafkaSettings(kafka, topicFindings.withMessages, options)
+  const settingFindings = compareKafkaSettings(kafka, topicFindings.topicsWithMessages, options)
   const exactBytesNote = `${nameKafka(root)} gets the backup's exact bytes. If its brokers have run since the backup, they will drop messages that they acknowledge.`
   return [
     findMigration(kafka),
@@ -116,10 +116,10 @@ const belongsToCluster = ({ clusterId }: KafkaLogDirReport, wantedClusterId: str
   clusterId === undefined || clusterId === wantedClusterId
 
 const listOwnReports = (kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] =>
-  options.kafkaReplicas.filter(report => belongsToCluster(report, getRestoredClusterId(kafka)))
+  options.kafkaLogDirReports.filter(report => belongsToCluster(report, getRestoredClusterId(kafka)))
 
-const describeListedFolders = (reports: readonly KafkaLogDirReport[]): ApplicationFindings => ({
-  notes: [...Map.groupBy(reports, ({ broker }) => broker)].flatMap(([brokerId, brokerReports]) => {
+const describeListedFolders = (logDirReports: readonly KafkaLogDirReport[]): ApplicationFindings => ({
+  notes: [...Map.groupBy(logDirReports, ({ brokerId }) => brokerId)].flatMap(([brokerId, brokerReports]) => {
     const host = brokerReports[0]?.source?.host
     const paths = brokerReports.map(({ source }) => source?.path)
     return host === undefined ? [] : `Broker ${brokerId} on ${host} is stopped. Its log.dirs are ${paths.join(',')}.`
@@ -128,22 +128,22 @@ const describeListedFolders = (reports: readonly KafkaLogDirReport[]): Applicati
 
 /** Returns the lists of this cluster's brokers. @throws DcosctlError REFUSED if Kafka has run since */
 function selectKafkaReplicas(kafka: RestoredInstallation, options: ApplicationOptions): readonly KafkaLogDirReport[] {
-  const reports = listOwnReports(kafka, options)
+  const logDirReports = listOwnReports(kafka, options)
   const lastRanMs = [...(isSameKafkaCluster(kafka) ? kafka.live : [])]
     .filter(([path]) => path === 'controller_epoch' || path.startsWith('brokers/'))
     .reduce((latestMs, [, { mtimeMs }]) => Math.max(latestMs, mtimeMs), options.backupTimeMs)
-  refuseOldReplicaReport(reports, lastRanMs, options.nowMs)
-  return reports
+  refuseOldReplicaReport(logDirReports, lastRanMs, options.nowMs)
+  return logDirReports
 }
 
 /** Refuses a restore by path that would leave out what must fit the restored part. */
 function refuseUnsafeScope(kafka: RestoredInstallation): void {
-  const { root, backup, live, mode, beginsAt } = kafka
+  const { root, backup, live, mode, restoreStartPath } = kafka
   const formatOnlyFlag = (relativePath: string) => shell`--only ${`path:${joinZnodePath(root, relativePath)}`}`
-  const [, topicPath] = /^(brokers\/topics\/[^/]+)\/./.exec(beginsAt) ?? []
+  const [, topicPath] = /^(brokers\/topics\/[^/]+)\/./.exec(restoreStartPath) ?? []
   if (topicPath !== undefined)
     throw refusedError(
-      `${joinZnodePath(root, beginsAt)} is a part of a Kafka topic, and must fit the rest of it.`,
+      `${joinZnodePath(root, restoreStartPath)} is a part of a Kafka topic, and must fit the rest of it.`,
       suggest`restore the topic:  ${formatOnlyFlag(topicPath)}`,
     )
   const isOtherCluster = readKafkaClusterId(live) !== undefined && !isSameKafkaCluster(kafka)
@@ -153,7 +153,7 @@ function refuseUnsafeScope(kafka: RestoredInstallation): void {
       suggest`to replace it, use:  ${formatOnlyFlag('')} --how overwrite`,
     )
   const hasOldProducerIds = (readLastProducerId(live) ?? -1n) < (readLastProducerId(backup) ?? -1n)
-  if (beginsAt.startsWith('brokers') && (!isLiveKafkaCurrent(kafka) || hasOldProducerIds))
+  if (restoreStartPath.startsWith('brokers') && (!isLiveKafkaCurrent(kafka) || hasOldProducerIds))
     throw refusedError(
       `${nameKafka(root)} has lost more than its topics: its cluster id, its controller's epoch or its last producer id is missing or old.`,
       suggest`restore all of it:  ${formatOnlyFlag('')}`,
@@ -171,10 +171,10 @@ function leaveOutPendingRequests({ root, backup, covers }: RestoredInstallation)
 
 function findMigration({ root, backup, live }: RestoredInstallation): ApplicationFindings {
   if (!backup.has('migration') && !live.has('migration')) return {}
-  const name = applicationRisks.kraftMigration
+  const riskName = applicationRisks.kraftMigration
   const description = `${nameKafka(root)} has begun to migrate to KRaft. Its controllers have their own copy of the metadata, which this restore does not change.`
   return {
     notes: [description],
-    risks: [{ name, description, suggestions: [suggest`to restore anyway, add:  --accept ${name}`] }],
+    risks: [{ name: riskName, description, suggestions: [suggest`to restore anyway, add:  --accept ${riskName}`] }],
   }
 }

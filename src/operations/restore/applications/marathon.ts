@@ -13,10 +13,10 @@ export const marathonApplication: Application = {
   id: 'marathon',
   name: 'Marathon',
   // Metronome has a framework id and instances too, but no groups.
-  markers: ['state/framework-id', 'state/group'],
-  onDcos: { root: '/marathon', stop: `systemctl stop ${dcosUnits.marathon} on all masters` },
+  markerPaths: ['state/framework-id', 'state/group'],
+  dcosInstallation: { root: '/marathon', stop: `systemctl stop ${dcosUnits.marathon} on all masters` },
   znodes: [instances, 'state/framework-id', 'state/group', 'leader-curator/*', 'leader'],
-  serverZnodes: 'leader-curator/*',
+  serverZnodePattern: 'leader-curator/*',
   nameServer: (serverZnodePath, znodes) => znodes.get(serverZnodePath)?.text || getZnodeName(serverZnodePath),
   assess: installations =>
     installations.map(installation => ({
@@ -24,11 +24,11 @@ export const marathonApplication: Application = {
     })),
 }
 
-const askToStop = ({ root, stop, live }: RestoredInstallation): string =>
+const askToStop = ({ root, stopInstruction, live }: RestoredInstallation): string =>
   formatStopFirstNote(
     root,
     "Marathon's apps, instances and election",
-    stop ?? 'every server of this Marathon',
+    stopInstruction ?? 'every server of this Marathon',
     listServers(marathonApplication, live),
   )
 

@@ -12,22 +12,22 @@ import { formatStopFirstNote, getZnodeName, listServers } from './znodes.ts'
 export const mesosApplication: Application = {
   id: 'mesos',
   name: 'Mesos',
-  markers: ['log_replicas'],
-  onDcos: { root: '/mesos', stop: `systemctl stop ${dcosUnits.mesosMaster} on all masters` },
+  markerPaths: ['log_replicas'],
+  dcosInstallation: { root: '/mesos', stop: `systemctl stop ${dcosUnits.mesosMaster} on all masters` },
   znodes: ['log_replicas/*', 'overlay_log_replicas'],
-  serverZnodes: 'log_replicas/*',
+  serverZnodePattern: 'log_replicas/*',
   // The data is the address of a process, such as log-replica(1)@10.0.0.11:5050.
   nameServer: (path, znodes) => znodes.get(path)?.text?.split('@')[1] ?? getZnodeName(path),
   // After a whole restore the masters elect a leader again by themselves.
   assess: installations =>
     installations
       .filter(({ mode }) => mode !== 'whole')
-      .map(({ root, stop, live }) => ({
+      .map(({ root, stopInstruction, live }) => ({
         notes: [
           formatStopFirstNote(
             root,
             'the election of the Mesos masters',
-            stop ?? 'every master of this Mesos',
+            stopInstruction ?? 'every master of this Mesos',
             listServers(mesosApplication, live),
           ),
         ],

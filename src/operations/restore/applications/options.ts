@@ -44,17 +44,17 @@ export function rejectApplicationChoices(choices: ApplicationChoices): void {
 /** @throws DcosctlError USAGE if the list of replicas can't be read; REFUSED if a broker can't be listed */
 export const loadApplicationOptions = async (
   ctx: ClusterContext,
-  backupStarted: string,
+  backupStartTime: string,
   { exact, keepKafkaMessages, kafkaBrokers, kafkaReplicas }: ApplicationChoices = {},
 ): Promise<ApplicationOptions> => ({
   isExact: exact === true,
   keepsKafkaMessages: keepKafkaMessages === true,
-  kafkaReplicas:
+  kafkaLogDirReports:
     kafkaBrokers !== undefined
       ? await listReplicasOfBrokers(ctx, kafkaBrokers)
       : kafkaReplicas !== undefined
         ? await readKafkaReplicaReport(kafkaReplicas)
         : [],
-  backupTimeMs: Date.parse(backupStarted),
+  backupTimeMs: Date.parse(backupStartTime),
   nowMs: Date.now(),
 })

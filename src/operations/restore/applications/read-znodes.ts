@@ -89,13 +89,13 @@ export async function readEnclosingInstallations(
  */
 export async function readLiveInstallations(
   ctx: ClusterContext,
-  backup: ApplicationZnodeCollector,
+  backupTree: ApplicationZnodeCollector,
 ): Promise<readonly ApplicationZnodeCollector[]> {
-  const applications = knownApplications.filter(app => app.mustBeStopped && backup.listRoots(app).length > 0)
-  if (applications.length === 0) return []
+  const appsToStop = knownApplications.filter(app => app.mustBeStopped && backupTree.listRoots(app).length > 0)
+  if (appsToStop.length === 0) return []
   const collector = new ApplicationZnodeCollector(knownApplications)
   const readPromise = withBatchClient(ctx, async client => {
-    for (const app of applications) await readZnodesByPatterns(client, backup.listRoots(app), app.znodes, collector)
+    for (const app of appsToStop) await readZnodesByPatterns(client, backupTree.listRoots(app), app.znodes, collector)
     return [collector]
   })
   return (await ignoreMissing(readPromise, error => error instanceof NoZookeeperServerError)) ?? []

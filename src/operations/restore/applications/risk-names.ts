@@ -13,6 +13,6 @@ export const applicationRisks = {
 } as const
 
 export const applicationRiskNames: readonly string[] = [
-  ...['kafka', 'clickhouse'].flatMap(id => [getRunningRiskName(id), getIsStoppedRiskName(id)]),
+  ...['kafka', 'clickhouse'].flatMap(appId => [getRunningRiskName(appId), getIsStoppedRiskName(appId)]),
   ...Object.values(applicationRisks),
 ]

@@ -18,8 +18,8 @@ export function leadsToPattern(path: string, pattern: string): boolean {
 
 /** Returns the paths that match a pattern, in which `*` is any name. */
 export function listMatchingPaths(znodes: ApplicationZnodes, pattern: string): readonly string[] {
-  const expression = new RegExp(`^${pattern.replaceAll('*', '[^/]+')}$`)
-  return [...znodes.keys()].filter(path => expression.test(path)).sort()
+  const patternRegex = new RegExp(`^${pattern.replaceAll('*', '[^/]+')}$`)
+  return [...znodes.keys()].filter(path => patternRegex.test(path)).sort()
 }
 
 export const getZnodeName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
@@ -31,23 +31,23 @@ export const listOwnedNames = ({ znodes }: Application): readonly string[] => [
 
 export const parseZnodeCounter = (text = ''): number | undefined => (/^\d{1,10}$/.test(text) ? Number(text) : undefined)
 
-export const hasMarkers = ({ markers }: Application, znodes: ApplicationZnodes): boolean =>
-  markers.every(path => znodes.has(path))
+export const hasMarkers = ({ markerPaths }: Application, znodes: ApplicationZnodes): boolean =>
+  markerPaths.every(markerPath => znodes.has(markerPath))
 
 /** Returns the names of the servers that have registered. One whose znode can't be read counts too. */
 export const listServers = (application: Application, znodes: ApplicationZnodes): readonly string[] =>
-  listMatchingPaths(znodes, application.serverZnodes)
+  listMatchingPaths(znodes, application.serverZnodePattern)
     .filter(path => znodes.get(path)?.isEphemeral || znodes.get(path)?.text === undefined)
     .map(path => application.nameServer(path, znodes))
 
 /** Returns a znode as it would be after a restore without edits. */
 export function getRestoredZnode(
   { backup, live, mode, covers }: RestoredInstallation,
-  path: string,
+  relativePath: string,
 ): ApplicationZnode | undefined {
-  if (!covers(path)) return live.get(path)
-  if (mode === 'merge') return live.get(path) ?? backup.get(path)
-  return mode === 'overwrite' ? (backup.get(path) ?? live.get(path)) : backup.get(path)
+  if (!covers(relativePath)) return live.get(relativePath)
+  if (mode === 'merge') return live.get(relativePath) ?? backup.get(relativePath)
+  return mode === 'overwrite' ? (backup.get(relativePath) ?? live.get(relativePath)) : backup.get(relativePath)
 }
 
 /** The most names in a note. Unlike an error, a plan need not fit on the screen. */
@@ -71,8 +71,8 @@ const noZnodes: ApplicationZnodes = new Map()
 
 /** Collects znodes under every root that they may belong to, since only the whole tree shows which roots are real. */
 export class ApplicationZnodeCollector {
-  readonly #byOwnedName = new Map<string, Application[]>()
-  readonly #ownedNames: RegExp
+  readonly #appsByOwnedName = new Map<string, Application[]>()
+  readonly #ownedNamePattern: RegExp
   readonly #znodesByApp = new Map<Application, Map<string, Map<string, ApplicationZnode>>>()
   readonly #wantsRoot: (root: string) => boolean
 
@@ -80,24 +80,24 @@ export class ApplicationZnodeCollector {
     for (const application of applications) {
       this.#znodesByApp.set(application, new Map())
       for (const ownedName of listOwnedNames(application))
-        this.#byOwnedName.set(ownedName, [...(this.#byOwnedName.get(ownedName) ?? []), application])
+        this.#appsByOwnedName.set(ownedName, [...(this.#appsByOwnedName.get(ownedName) ?? []), application])
     }
-    this.#ownedNames = new RegExp(`/(${[...this.#byOwnedName.keys()].join('|')})(?=/|$)`, 'g')
+    this.#ownedNamePattern = new RegExp(`/(${[...this.#appsByOwnedName.keys()].join('|')})(?=/|$)`, 'g')
     this.#wantsRoot = wantsRoot
   }
 
   /** @param readZnode called only if the znode is kept */
   add(path: string, readZnode: () => ApplicationZnode): void {
-    for (const { 1: ownedName = '', index } of path.matchAll(this.#ownedNames)) {
+    for (const { 1: ownedName = '', index } of path.matchAll(this.#ownedNamePattern)) {
       const root = path.slice(0, index) || '/'
       const subpath = path.slice(index + 1)
       if (!this.#wantsRoot(root)) continue
-      for (const application of this.#byOwnedName.get(ownedName) ?? []) {
+      for (const application of this.#appsByOwnedName.get(ownedName) ?? []) {
         const znodesByRoot = this.#znodesByApp.get(application)
         if (!znodesByRoot || !application.znodes.some(pattern => leadsToPattern(subpath, pattern))) continue
         const znode = readZnode()
         // The children of an unreadable marker are unknown, and must not look like none.
-        if (znode.text === undefined && application.markers.includes(subpath)) continue
+        if (znode.text === undefined && application.markerPaths.includes(subpath)) continue
         znodesByRoot.set(root, (znodesByRoot.get(root) ?? new Map<string, ApplicationZnode>()).set(subpath, znode))
       }
     }

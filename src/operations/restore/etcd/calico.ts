@@ -61,9 +61,9 @@ export const restartCalicoHandler: ActionHandler<'restart-calico'> = {
   probe: async () => 'absent',
 
   async perform({ node }, ctx, { signal }) {
-    const network = await findDockerNetwork(ctx, node)
-    if (network === 'calico-is-off') return 'Calico is turned off'
-    if (network === 'missing') await letAgentCreateNetwork(ctx)
+    const networkStatus = await findDockerNetwork(ctx, node)
+    if (networkStatus === 'calico-is-off') return 'Calico is turned off'
+    if (networkStatus === 'missing') await letAgentCreateNetwork(ctx)
     const nodes = [...listMasterNames(ctx), ...(await discoverAgents(ctx)).map(({ name }) => name)]
     // One agent that is out of reach must not keep the run from ending.
     const failedNodes = await mapParallel(nodes, maxParallelNodes, nodeName =>
@@ -79,16 +79,16 @@ export const restartCalicoHandler: ActionHandler<'restart-calico'> = {
 }
 
 export const calicoNetworkCheck: GateCheck<'calico-network'> = async ({ node }, ctx) => {
-  const wanted = "Docker's network calico in etcd"
+  const expected = "Docker's network calico in etcd"
   const networkStatus = await findDockerNetwork(ctx, node)
   if (networkStatus !== 'missing')
-    return { well: true, saw: networkStatus === 'found' ? 'it is in etcd' : 'Calico is turned off', wanted }
-  const wasCreated = await withZookeeperSession(ctx, session => session.exists(calicoNetworkCreatedZnode))
-  if (!wasCreated) return { well: true, saw: 'it never had one', wanted }
+    return { well: true, saw: networkStatus === 'found' ? 'it is in etcd' : 'Calico is turned off', wanted: expected }
+  const wasNetworkCreated = await withZookeeperSession(ctx, session => session.exists(calicoNetworkCreatedZnode))
+  if (!wasNetworkCreated) return { well: true, saw: 'it never had one', wanted: expected }
   return {
     well: false,
     saw: 'no agent has created it yet',
-    wanted,
+    wanted: expected,
     remedy: suggest`see why:  dcosctl node logs --agents --unit ${calicoDockerPluginUnit}`,
   }
 }

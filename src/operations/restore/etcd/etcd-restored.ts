@@ -15,7 +15,7 @@ export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, 
   const runId = gateInfo?.run
   if (runId === undefined) throw new Error('etcd-restored can only be asked in a run')
   const verdictTexts = {
-    well: `on ${formatNOfNNodes(masters, 'master')}`,
+    passText: `on ${formatNOfNNodes(masters, 'master')}`,
     wanted: 'one healthy etcd cluster with the restored keys',
     remedy: (node: NodeName) => suggest`see why:  ${buildNodeLogsCommand('etcd', node)}`,
   }
@@ -24,7 +24,7 @@ export const etcdRestoredCheck: GateCheck<'etcd-restored'> = ({ masters }, ctx, 
 
 async function findProblem(ctx: ClusterContext, node: NodeName, runId: string): Promise<string | undefined> {
   const [swapState] = await readSwapStates(ctx, [node], 'etcd', runId)
-  const staged = swapState?.mark ? parseStagedEtcd(swapState.laid) : undefined
+  const staged = swapState?.hasCommitMark ? parseStagedEtcd(swapState.laid) : undefined
   if (!staged) return 'lacks the restored data'
   // A read goes through the leader, so it succeeds only on a member that is part of a quorum.
   const liveRange = await readEtcdRange(ctx, node, ...countOnlyFlags)
@@ -36,6 +36,6 @@ async function findProblem(ctx: ClusterContext, node: NodeName, runId: string): 
     if (errorMessage(error).includes('has been compacted')) return undefined
     throw error
   })
-  if (then && then.count !== staged.keys) return `has ${then.count} keys instead of the restored ${staged.keys}`
+  if (then && then.keyCount !== staged.keys) return `has ${then.keyCount} keys instead of the restored ${staged.keys}`
   return undefined
 }

@@ -19,7 +19,7 @@ export interface LiveEtcdRange {
   /** In decimal. */
   readonly clusterId: string
   readonly revision: number
-  readonly count: number
+  readonly keyCount: number
   /** The keys, decoded as Latin-1, and their values. */
   readonly keys: ReadonlyMap<string, Uint8Array>
 }
@@ -39,17 +39,17 @@ export async function readEtcdRange(
     variables: { address: host.address },
     args: ['get', '', '--from-key', ...etcdctlFlags],
     timeoutMs: 30_000,
-    maxBytes: maxAnswerBytes,
+    maxOutputBytes: maxAnswerBytes,
   })
   // The id has 64 bits, which JSON.parse would round.
   const clusterId = /"cluster_id":(\d+)/.exec(output)?.[1]
   // The message of a SyntaxError would quote its input, which may be a secret value.
   const response = rangeAnswer.safeParse(tryParseJson(output)).data
   if (!response || !clusterId) throw new OperationError(`etcdctl on ${node} printed something other than keys`)
-  const keys = new Map(
+  const valueByKey = new Map(
     response.kvs.map(({ key, value }) => [Buffer.from(key, 'base64').toString('latin1'), Buffer.from(value, 'base64')]),
   )
-  return { clusterId, revision: response.header.revision, count: response.count, keys }
+  return { clusterId, revision: response.header.revision, keyCount: response.count, keys: valueByKey }
 }
 
 /** The flags with which `readEtcdRange` only counts the keys. */

@@ -18,24 +18,24 @@ import { readEtcdSource } from './stage-etcd-data.ts'
 /** Returns the free KiB that a master needs: the snapshot, the member's copy of it, and two log files of 64 MB. */
 export const getEtcdRequiredKib = (snapshotBytes: number): number => 2 * Math.ceil(snapshotBytes / 1024) + 192 * 1024
 
-export const planEtcdRestore: RestorePlanner = async (ctx, backup, options) => {
+export const planEtcdRestore: RestorePlanner = async (ctx, manifest, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
-  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, backup, 'etcd', options)
-  const dcosVersions = await requireMatchingDcosVersion(ctx, backup, options.identity)
+  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, manifest, 'etcd', options)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, options.identity)
   const [snapshotBytes, liveEtcd] = await Promise.all([readEtcdSource(ctx, source), readCurrentEtcd(ctx)])
   const masters = listMasterNames(ctx)
   const timeouts = getGateTimeouts(ctx.file)
-  const minKib = getEtcdRequiredKib(snapshotBytes.length)
+  const requiredKib = getEtcdRequiredKib(snapshotBytes.length)
   return buildRestoreEtcdPlan({
     cluster: ctx.file.cluster,
     masters,
     version: dcosVersions.now,
-    minKib,
+    minKib: requiredKib,
     accepted: options.accepted,
     timeouts,
-    stageAction: { do: 'lay-etcd-image', masters, source, room: minKib },
+    stageAction: { do: 'lay-etcd-image', masters, source, room: requiredKib },
     notes: [
-      ...previewEtcdRestore(backup.started, summarizeEtcdSnapshot(snapshotBytes), liveEtcd),
+      ...previewEtcdRestore(manifest.started, summarizeEtcdSnapshot(snapshotBytes), liveEtcd),
       formatRestoreVersionNote(dcosVersions),
       stopNote(
         `etcd is stopped on all masters for a short time. Tasks keep running, but none can join a Calico network. If dcosctl dies meanwhile, each master starts etcd again after ${formatDuration(timeouts.master.within)}.`,
@@ -56,20 +56,20 @@ const maxComparedKeys = 100_000
 /** Reads the member with the highest revision. A serializable read works without a quorum. */
 async function readCurrentEtcd(ctx: ClusterContext): Promise<CurrentEtcd> {
   const local = '--consistency=s'
-  const results = await Promise.allSettled(
+  const memberResults = await Promise.allSettled(
     listMasterNames(ctx).map(async node => ({ node, ...(await readEtcdRange(ctx, node, local, ...countOnlyFlags)) })),
   )
-  const [newest] = results
-    .flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
+  const [newest] = memberResults
+    .flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
     .toSorted((a, b) => b.revision - a.revision)
-  if (!newest) return { reason: errorMessage(results.find(outcome => outcome.status === 'rejected')?.reason) }
-  const countOnly = { revision: newest.revision, count: newest.count }
-  return newest.count > maxComparedKeys ? countOnly : readEtcdRange(ctx, newest.node, local).catch(() => countOnly)
+  if (!newest) return { reason: errorMessage(memberResults.find(result => result.status === 'rejected')?.reason) }
+  const countOnly = { revision: newest.revision, keyCount: newest.keyCount }
+  return newest.keyCount > maxComparedKeys ? countOnly : readEtcdRange(ctx, newest.node, local).catch(() => countOnly)
 }
 
 /** The running etcd. `keys` is missing if there are too many to compare. */
 type CurrentEtcd =
-  | (Pick<LiveEtcdRange, 'revision' | 'count'> & Partial<Pick<LiveEtcdRange, 'keys'>>)
+  | (Pick<LiveEtcdRange, 'revision' | 'keyCount'> & Partial<Pick<LiveEtcdRange, 'keys'>>)
   | { readonly reason: string }
 
 /** Describes what a restore of etcd would change. Values are compared, but never shown. Pure. */
@@ -86,7 +86,7 @@ function previewEtcdRestore(
   const haveSameBytes = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0
   return [
     summaryNote,
-    `etcd now has ${formatCount(liveEtcd.count, 'key')} at revision ${liveEtcd.revision}.`,
+    `etcd now has ${formatCount(liveEtcd.keyCount, 'key')} at revision ${liveEtcd.revision}.`,
     ...(liveEtcd.keys
       ? describeNamedDifferences(compareByName(snapshotSummary.keys, liveEtcd.keys, haveSameBytes), 'key')
       : ['They could not be read at once, so the differences are unknown.']),

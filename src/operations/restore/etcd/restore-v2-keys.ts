@@ -17,16 +17,16 @@ export const restoreEtcdV2KeysHandler: ActionHandler<'restore-etcd-v2-keys'> = {
   probe: async () => 'absent',
 
   async perform({ node, source }, ctx, { signal }) {
-    const keys = await readV2KeysFromEtcdArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain())
-    if (keys.length === 0) return 'the backup has none'
+    const v2Keys = await readV2KeysFromEtcdArchive((await openBackupObjectPinnedByDigest(ctx, source)).plain())
+    if (v2Keys.length === 0) return 'the backup has none'
     const host = await ctx.hosts.host(node)
     await runScriptOrThrow(host, 'writing keys to etcd', script, {
       runAs: 'root',
       variables: { address: host.address },
-      stdin: Buffer.from(keys.map(formatRequest).join('')),
-      timeoutMs: 60_000 + 200 * keys.length,
+      stdin: Buffer.from(v2Keys.map(formatRequest).join('')),
+      timeoutMs: 60_000 + 200 * v2Keys.length,
       signal,
     })
-    return formatCount(keys.length, 'key')
+    return formatCount(v2Keys.length, 'key')
   },
 }

@@ -28,10 +28,10 @@ export async function readEtcdSource(ctx: ClusterContext, source: PinnedBackupOb
 const buildMemberScript = readScript(import.meta, 'scripts/build-member.sh')
 
 /** Peers talk TLS in open DC/OS too (dcos/dcos packages/etcd/extra/systemd/etcd.sh). */
-function describeMember({ file }: ClusterContext, node: NodeName): { readonly name: string; readonly url: string } {
+function describeMember({ file }: ClusterContext, node: NodeName): { readonly name: string; readonly peerUrl: string } {
   const address = file.masters.find(({ name }) => name === node)?.address
   if (address === undefined) throw new OperationError(`${node} is no master in the cluster file`)
-  return { name: `etcd-${address}`, url: `https://${address}:2380` }
+  return { name: `etcd-${address}`, peerUrl: `https://${address}:2380` }
 }
 
 export const stageEtcdDataHandler: ActionHandler<'lay-etcd-image'> = {
@@ -46,40 +46,40 @@ export const stageEtcdDataHandler: ActionHandler<'lay-etcd-image'> = {
 export async function stageEtcdSnapshot(
   ctx: ClusterContext,
   { masters, room, image }: Pick<DataStagingRequest, 'masters' | 'room' | 'image'>,
-  snapshot: Buffer,
+  snapshotBytes: Buffer,
   stepContext: StepContext,
 ): Promise<string> {
-  const { revision, keys, hasDigest } = summarizeEtcdSnapshot(snapshot)
+  const { revision, keys, hasDigest } = summarizeEtcdSnapshot(snapshotBytes)
   const members = masters.map(node => describeMember(ctx, node))
-  const initialCluster = members.map(({ name, url }) => `${name}=${url}`).join(',')
+  const initialCluster = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')
   // A token of its own gives the restored cluster a new id, so that members with the old data can never join it.
-  const token = `dcosctl-${stepContext.run}`
-  const peerUrls = members.map(({ url }) => url)
-  const clusterId = computeEtcdClusterId(peerUrls, token)
+  const clusterToken = `dcosctl-${stepContext.run}`
+  const peerUrls = members.map(({ peerUrl }) => peerUrl)
+  const clusterId = computeEtcdClusterId(peerUrls, clusterToken)
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, 'etcd', stepContext, prepareStagingFolderScript, { requiredKib: room }),
   )
-  const folder = getSwapDataFolder('etcd', stepContext.run)
-  const path = `${folder}/snapshot.db`
+  const stagingFolder = getSwapDataFolder('etcd', stepContext.run)
+  const snapshotPath = `${stagingFolder}/snapshot.db`
   const runAs = getDefaultSwappedServiceAndFolders('etcd')
-  const uploadTargets = masters.map(node => ({ host: () => ctx.hosts.host(node), runAs, path }))
-  const uploadResult = await uploadInChunks(uploadTargets, bytesToStream(snapshot), stepContext.signal)
-  const stagedInfo = `image=${image} epoch=none bytes=${uploadResult.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
+  const uploadTargets = masters.map(node => ({ host: () => ctx.hosts.host(node), runAs, path: snapshotPath }))
+  const uploadResult = await uploadInChunks(uploadTargets, bytesToStream(snapshotBytes), stepContext.signal)
+  const stagedDataMarker = `image=${image} epoch=none bytes=${uploadResult.bytes} cluster=${clusterId} revision=${revision} keys=${keys.size}`
   await runOnEachMaster(masters, node => {
-    const { name, url } = describeMember(ctx, node)
+    const { name, peerUrl } = describeMember(ctx, node)
     const buildScript = withVariables(buildMemberScript, {
-      folder,
+      folder: stagingFolder,
       etcdctl: etcdctlPath,
       sha256: uploadResult.sha256,
       members: initialCluster,
       name,
-      peerUrl: url,
-      clusterToken: token,
+      peerUrl,
+      clusterToken,
       lacksOwnDigest: String(!hasDigest),
     })
     return runSwapScript(ctx, node, 'etcd', stepContext, buildStagedDataScript, {
       buildScript,
-      description: stagedInfo,
+      description: stagedDataMarker,
     })
   })
   return `${formatCount(keys.size, 'key')} at revision ${revision}, on ${masters.join(', ')}`
@@ -87,8 +87,8 @@ export async function stageEtcdSnapshot(
 
 /** Returns what the restored etcd must serve, from the description that staging left on a master. */
 export function parseStagedEtcd(
-  stagedInfo: string,
+  stagedDataMarker: string,
 ): { readonly clusterId: string; readonly revision: number; readonly keys: number } | undefined {
-  const [, clusterId, revision, keyCount] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(stagedInfo) ?? []
+  const [, clusterId, revision, keyCount] = / cluster=(\d+) revision=(\d+) keys=(\d+)$/.exec(stagedDataMarker) ?? []
   return clusterId === undefined ? undefined : { clusterId, revision: Number(revision), keys: Number(keyCount) }
 }

@@ -11,7 +11,7 @@ import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from '
 
 export const iamAnswersCheck: GateCheck<'iam-answers'> = ({ node }, ctx, signal) => {
   const verdictTexts = {
-    well: `on ${node}`,
+    passText: `on ${node}`,
     wanted: 'a dump of the IAM database',
     remedy: () => suggest`see why:  ${buildNodeLogsCommand('iamDatabase', node)}`,
   }
@@ -23,13 +23,13 @@ export const iamRestoredCheck: GateCheck<'iam-restored'> = async ({ node, source
     summarizeBackedUpIam(ctx, source),
     summarizeCurrentIam(ctx, node, signal),
   ])
-  const wanted = `the ${formatCount(backupDump.users.size, 'user')} and all other rows of the backup`
+  const wanted = `the ${formatCount(backupDump.rowHashByUid.size, 'user')} and all other rows of the backup`
   const changedTables = listDifferentTables(backupDump, liveDump)
-  const users = formatCount(liveDump.users.size, 'user')
-  if (changedTables.length === 0) return { well: true, saw: `${users}; every table is as in the backup`, wanted }
+  const usersText = formatCount(liveDump.rowHashByUid.size, 'user')
+  if (changedTables.length === 0) return { well: true, saw: `${usersText}; every table is as in the backup`, wanted }
   return {
     well: false,
-    saw: `${users}; these tables differ from the backup: ${formatNames(changedTables)}`,
+    saw: `${usersText}; these tables differ from the backup: ${formatNames(changedTables)}`,
     wanted,
     remedy: suggest`if somebody has changed them since the restore, continue:  ${gateOverrideCommandTemplate}`,
   }

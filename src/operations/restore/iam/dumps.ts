@@ -29,13 +29,13 @@ export async function summarizeCurrentIam(
   node: NodeName,
   signal?: AbortSignal,
 ): Promise<IamDumpSummary> {
-  const dump = await readStreamToBuffer(await openIamDump(ctx, node, signal), maxDumpBytes)
-  const summary = summarizeIamDump(dump.toString())
-  if (!summary.tables.has('users')) throw new OperationError('the IAM database has no table of users')
+  const dumpBytes = await readStreamToBuffer(await openIamDump(ctx, node, signal), maxDumpBytes)
+  const summary = summarizeIamDump(dumpBytes.toString())
+  if (!summary.hashByTable.has('users')) throw new OperationError('the IAM database has no table of users')
   return summary
 }
 
 export function listDifferentTables(backupDump: IamDumpSummary, liveDump: IamDumpSummary): readonly string[] {
-  const { added, lost, changed } = compareByName(backupDump.tables, liveDump.tables)
+  const { added, lost, changed } = compareByName(backupDump.hashByTable, liveDump.hashByTable)
   return [...added, ...lost, ...changed].sort()
 }

@@ -18,16 +18,16 @@ import { unsavedIamAcceptFlagValue } from '../trusted-backup.ts'
 import { formatRestoreVersionNote, requireMatchingDcosVersion } from '../versions.ts'
 import { listDifferentTables, summarizeBackedUpIam, summarizeCurrentIam } from './dumps.ts'
 
-export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
+export const planIamRestore: RestorePlanner = async (ctx, manifest, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into', 'node'])
-  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, backup, 'iam-database', options)
-  const dcosVersions = await requireMatchingDcosVersion(ctx, backup, options.identity)
+  const { source } = pinFirstBackupObjectOfKind((await ctx.store()).where, manifest, 'iam-database', options)
+  const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, options.identity)
   const backupDump = await summarizeBackedUpIam(ctx, source)
-  const { node, current } = await findMasterWithDatabase(ctx)
-  const skipsDump = 'reason' in current
+  const { node, liveDump } = await findMasterWithDatabase(ctx)
+  const skipsDump = 'reason' in liveDump
   if (skipsDump && !isAccepted(options.accepted, unsavedIamAcceptFlagValue))
     throw refusedError(
-      `The current IAM database can't be dumped, so it can't be saved before the restore: ${current.reason}.`,
+      `The current IAM database can't be dumped, so it can't be saved before the restore: ${liveDump.reason}.`,
       suggest`see why:  ${buildNodeLogsCommand('iamDatabase')}`,
       suggest`if CockroachDB runs, and the database is lost or damaged:  --accept ${unsavedIamAcceptFlagValue} --reason '…'`,
     ).withMissingFlags(toAcceptFlag(unsavedIamAcceptFlagValue))
@@ -40,7 +40,7 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
     timeouts: getGateTimeouts(ctx.file),
     accepted: options.accepted.filter(({ what }) => skipsDump || what !== unsavedIamAcceptFlagValue),
     notes: omitFalse<Note>(
-      ...previewIamRestore(backup.started, backupDump, current),
+      ...previewIamRestore(manifest.started, backupDump, liveDump),
       formatRestoreVersionNote(dcosVersions),
       stopNote(
         'Bouncer and Admin Router are restarted on one master at a time. Requests through that master fail meanwhile. Tasks keep running.',
@@ -53,13 +53,13 @@ export const planIamRestore: RestorePlanner = async (ctx, backup, options) => {
 /** Returns the first master through which the database can be dumped, or else the first master and its error. */
 async function findMasterWithDatabase(
   ctx: ClusterContext,
-): Promise<{ readonly node: NodeName; readonly current: IamDumpSummary | { readonly reason: string } }> {
-  let firstFailure: { readonly node: NodeName; readonly current: { readonly reason: string } } | undefined
+): Promise<{ readonly node: NodeName; readonly liveDump: IamDumpSummary | { readonly reason: string } }> {
+  let firstFailure: { readonly node: NodeName; readonly liveDump: { readonly reason: string } } | undefined
   for (const node of listMasterNames(ctx)) {
     try {
-      return { node, current: await summarizeCurrentIam(ctx, node) }
+      return { node, liveDump: await summarizeCurrentIam(ctx, node) }
     } catch (error) {
-      firstFailure ??= { node, current: { reason: errorMessage(error).replace(/\.$/, '') } }
+      firstFailure ??= { node, liveDump: { reason: errorMessage(error).replace(/\.$/, '') } }
     }
   }
   if (!firstFailure) throw new Error('a cluster has at least one master')
@@ -73,20 +73,20 @@ function previewIamRestore(
   liveDump: IamDumpSummary | { readonly reason: string },
 ): readonly Note[] {
   const summaryNote = lossNote(
-    `The dump is from ${takenAt}: ${formatCount(backupDump.users.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
+    `The dump is from ${takenAt}: ${formatCount(backupDump.rowHashByUid.size, 'user')}, counting service accounts. Every change to users, passwords and permissions since then is lost.`,
   )
   if ('reason' in liveDump)
     return [
       summaryNote,
       wayBackNote(`The current database can't be read (${liveDump.reason}). It is replaced WITHOUT being saved.`),
     ]
-  const otherTables = listDifferentTables(backupDump, liveDump).filter(table => table !== 'users')
+  const otherChangedTables = listDifferentTables(backupDump, liveDump).filter(table => table !== 'users')
   return omitFalse<Note>(
     summaryNote,
-    `The database now has ${formatCount(liveDump.users.size, 'user')}.`,
-    ...describeNamedDifferences(compareByName(backupDump.users, liveDump.users), 'user'),
-    otherTables.length > 0 && changeNote(`Other tables that change: ${formatNames(otherTables)}.`),
-    backupDump.signingKey !== liveDump.signingKey &&
+    `The database now has ${formatCount(liveDump.rowHashByUid.size, 'user')}.`,
+    ...describeNamedDifferences(compareByName(backupDump.rowHashByUid, liveDump.rowHashByUid), 'user'),
+    otherChangedTables.length > 0 && changeNote(`Other tables that change: ${formatNames(otherChangedTables)}.`),
+    backupDump.signingKeyHash !== liveDump.signingKeyHash &&
       changeNote('The backup has another key for signing login tokens, so everybody must log in again.'),
   )
 }

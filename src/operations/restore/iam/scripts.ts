@@ -21,14 +21,14 @@ export const prepareUploadFolderScript = withVariables(readScript(import.meta, '
   folder: uploadFolder,
 })
 
-const buildSaveAndLoadScript = (runId: string, variables: ScriptVariables): string =>
+const buildSaveAndLoadScript = (runId: string, extraVariables: ScriptVariables): string =>
   withVariables(readScript(import.meta, 'scripts/save-and-load.sh'), {
     base: dcosctlDataDirOnNode,
     folder: getRunFolder(runId),
     saved: getSavedIamDumpPath(runId),
     dumpCommand: iamBackupCommand,
     loadCommand: iamRestoreCommand,
-    ...variables,
+    ...extraVariables,
   })
 
 export const buildSaveIamScript = (runId: string): string =>

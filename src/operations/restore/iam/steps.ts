@@ -35,8 +35,8 @@ export const restoreIamHandler: ActionHandler<'restore-iam'> = {
     const { state } = await probeNodeScriptState(ctx, node, stepContext)
     // A script that has started owns the uploaded file, and is only followed.
     const isScriptStarted = state !== 'absent' && state !== 'claimed'
-    const sha256 = isScriptStarted ? '' : await uploadDump(action, ctx, stepContext)
-    const script = buildRestoreIamScript(stepContext.run, sha256, !unsaved)
+    const dumpSha256 = isScriptStarted ? '' : await uploadDump(action, ctx, stepContext)
+    const script = buildRestoreIamScript(stepContext.run, dumpSha256, !unsaved)
     await runNodeScriptOrThrow(ctx, { node, script, label: 'restore of the IAM database' }, stepContext)
     await disarmRestartTimer(await ctx.hosts.host(node), getCleanUpTimerName(stepContext))
     return `the database of ${source.backup} was loaded on ${node}`
@@ -60,7 +60,7 @@ async function uploadDump(
   const cleanUpTimer = {
     ...getCleanUpTimerName(stepContext),
     script: withVariables('rm -f "$path"', { path }),
-    seconds: removeDumpAfterSeconds,
+    delaySeconds: removeDumpAfterSeconds,
   }
   await armRestartTimer(await host(), cleanUpTimer)
   return (await uploadInChunks([{ host, runAs: 'root', path }], bytesToStream(dumpBytes), stepContext.signal)).sha256

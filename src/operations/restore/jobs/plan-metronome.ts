@@ -29,15 +29,15 @@ function compareJobs(backedUpJobs: readonly MetronomeJob[], liveJobs: readonly M
       is: 'surplus' as const,
       fields: [],
       was: hashJobAndSchedules(extraJob),
-      runsBy: [],
+      enabledScheduleIds: [],
       dependsOn: getDependencyIds(extraJob),
     })),
   ].toSorted((a, b) => (a.id < b.id ? -1 : 1))
 }
 
 function compareJob(job: MetronomeJob, liveJob: MetronomeJob | undefined): ComparedJob {
-  const scheduleIds = [...getJobSchedules(job)].filter(([, schedule]) => schedule.enabled !== false).map(([id]) => id)
-  const baseFields = { id: job.id, runsBy: scheduleIds, dependsOn: getDependencyIds(job) }
+  const enabledIds = [...getJobSchedules(job)].filter(([, schedule]) => schedule.enabled !== false).map(([id]) => id)
+  const baseFields = { id: job.id, enabledScheduleIds: enabledIds, dependsOn: getDependencyIds(job) }
   if (!liveJob) return { ...baseFields, is: 'missing', fields: [], was: [] }
   const fields = diffJobs(job, liveJob)
   return { ...baseFields, is: fields.length === 0 ? 'same' : 'differs', fields, was: hashJobAndSchedules(liveJob) }

@@ -67,10 +67,10 @@ export const removeJobHandler: ActionHandler<'remove-job'> = {
   },
 }
 
-const formatJobChanged = (id: string): string =>
-  `${id} was changed after the plan was made. Make a new plan to see the difference`
+const formatJobChanged = (jobId: string): string =>
+  `${jobId} was changed after the plan was made. Make a new plan to see the difference`
 
-const jobPath = (id: string): string => `/v1/jobs/${encodeURIComponent(id)}`
+const jobPath = (jobId: string): string => `/v1/jobs/${encodeURIComponent(jobId)}`
 
 type Send = (method: 'POST' | 'PUT' | 'DELETE', schedulePath: string, body?: object) => Promise<void>
 
@@ -81,7 +81,7 @@ type Send = (method: 'POST' | 'PUT' | 'DELETE', schedulePath: string, body?: obj
 async function putSchedules(desiredJob: MetronomeJob, liveJob: MetronomeJob | undefined, send: Send): Promise<void> {
   const oldSchedules: ReturnType<typeof getJobSchedules> = liveJob ? getJobSchedules(liveJob) : new Map()
   const newSchedules = getJobSchedules(desiredJob)
-  const toSchedulePath = (id: string) => `/${encodeURIComponent(id)}`
+  const toSchedulePath = (scheduleId: string) => `/${encodeURIComponent(scheduleId)}`
   for (const id of oldSchedules.keys()) if (!newSchedules.has(id)) await send('DELETE', toSchedulePath(id))
   for (const [id, schedule] of newSchedules) {
     if (!oldSchedules.has(id)) await send('POST', '', schedule)
@@ -93,10 +93,10 @@ async function putSchedules(desiredJob: MetronomeJob, liveJob: MetronomeJob | un
  * Returns one job from the backup.
  * @throws Error if it is not the planned backup, or has no such job
  */
-async function readBackedUpJob(ctx: ClusterContext, source: PinnedBackupObject, id: string): Promise<MetronomeJob> {
-  const backedUpJob = (await readBackedUpJobs(ctx, source)).find(job => job.id === id)
+async function readBackedUpJob(ctx: ClusterContext, source: PinnedBackupObject, jobId: string): Promise<MetronomeJob> {
+  const backedUpJob = (await readBackedUpJobs(ctx, source)).find(job => job.id === jobId)
   if (backedUpJob) return backedUpJob
-  throw new OperationError(`${source.object} of ${source.backup} has no job ${id}`)
+  throw new OperationError(`${source.object} of ${source.backup} has no job ${jobId}`)
 }
 
 export const readBackedUpJobs = async (ctx: ClusterContext, source: PinnedBackupObject) =>

@@ -38,15 +38,15 @@ const spareSpaceKib = 64 * 1024
 
 export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, options) => {
   rejectInapplicableRestoreOptions(options, ['at', 'into'])
-  const { source, images, bytes } = await findBestLogCopy(ctx, manifest, options)
+  const { source, preparedLogs, plainBytes } = await findBestLogCopy(ctx, manifest, options)
   const dcosVersions = await requireMatchingDcosVersion(ctx, manifest, options.identity)
   const masters = listMasterNames(ctx)
   const timeouts = getGateTimeouts(ctx.file)
-  const requiredFreeKib = Math.ceil(bytes / 1024) + spareSpaceKib
+  const requiredFreeKib = Math.ceil(plainBytes / 1024) + spareSpaceKib
   const liveRegistry = await getMesosLeaderClient(ctx)
     .then(fetchRegistry)
     .catch((error: unknown) => ({ reason: errorMessage(error) }))
-  const backupRegistry = summarizeRegistryInLogs(images)
+  const backupRegistry = summarizeRegistryInLogs(preparedLogs)
   const taskLossTexts = backupRegistry ? describeTaskLoss(backupRegistry, liveRegistry) : []
   const risks = taskLossTexts.map(description => ({ name: taskLossRisk, description }))
   return buildRestoreReplicatedLogsPlan({
@@ -59,7 +59,7 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, op
     stageAction: { do: 'lay-log-image', masters, source, room: requiredFreeKib },
     notes: [
       ...taskLossTexts.map(lossNote),
-      ...previewLogRestore({ takenAt: manifest.started, images, liveRegistry }),
+      ...previewLogRestore({ takenAt: manifest.started, preparedLogs, liveRegistry }),
       formatRestoreVersionNote(dcosVersions),
       stopNote(
         `The Mesos masters are stopped for a short time. ${taskLossTexts.length > 0 ? 'Other tasks' : 'Tasks'} keep running. If dcosctl dies meanwhile, each master starts again after ${formatDuration(timeouts.master.within)}.`,
@@ -78,7 +78,7 @@ export const planReplicatedLogRestore: RestorePlanner = async (ctx, manifest, op
 export async function planReplicatedLogRebuild(
   ctx: ClusterContext,
   node: string,
-  accepted: RestoreOptions['accepted'],
+  acceptedRisks: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
   const sourceNodes = listMasterNames(ctx).filter(masterName => masterName !== node)
   if (sourceNodes.length === 0)
@@ -94,7 +94,7 @@ export async function planReplicatedLogRebuild(
     sourceNodes,
     version: await getMastersDcosVersion(ctx),
     minKib: spareSpaceKib,
-    accepted,
+    accepted: acceptedRisks,
     timeouts,
     stageAction: { do: 'lay-log-image', masters: [node], source: null, room: spareSpaceKib },
     notes: previewLogRebuild(node, sourceNodes),
@@ -119,8 +119,8 @@ async function requireFullLogs(ctx: ClusterContext, node: string, otherMasters: 
 
 interface Copy {
   readonly source: PinnedBackupObject
-  readonly images: PreparedLogs
-  readonly bytes: number
+  readonly preparedLogs: PreparedLogs
+  readonly plainBytes: number
 }
 
 /**
@@ -133,21 +133,21 @@ export async function findBestLogCopy(
   options: Pick<RestoreOptions, 'identity'>,
 ): Promise<Copy> {
   const store = await ctx.store()
-  const copies: Copy[] = []
-  const failures: { readonly object: string; readonly error: unknown }[] = []
+  const logCopies: Copy[] = []
+  const failures: { readonly objectName: string; readonly error: unknown }[] = []
   for (const { source, object } of pinBackupObjectsOfKind(store.where, manifest, 'replicated-logs', options)) {
     try {
       const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
-      const images = await readPreparedLogs(plain())
-      copies.push({ source, images, bytes: object.plainBytes })
+      const preparedLogs = await readPreparedLogs(plain())
+      logCopies.push({ source, preparedLogs, plainBytes: object.plainBytes })
     } catch (error) {
-      failures.push({ object: source.object, error })
+      failures.push({ objectName: source.object, error })
     }
   }
-  const [bestCopy] = copies.toSorted((a, b) => getRegistryLogEnd(b.images) - getRegistryLogEnd(a.images))
+  const [bestCopy] = logCopies.toSorted((a, b) => getRegistryLogEnd(b.preparedLogs) - getRegistryLogEnd(a.preparedLogs))
   if (bestCopy) return bestCopy
   throw new DcosctlError('REFUSED', {
-    what: `No copy of the replicated logs in ${manifest.backup} can be restored: ${failures.map(({ object, error }) => `${object}: ${errorMessage(error)}`).join('; ')}.`,
+    what: `No copy of the replicated logs in ${manifest.backup} can be restored: ${failures.map(({ objectName, error }) => `${objectName}: ${errorMessage(error)}`).join('; ')}.`,
     state: 'Nothing was changed.',
     next: [suggest`see from which backups they can be restored:  dcosctl backup list`],
     cause: failures[0]?.error,

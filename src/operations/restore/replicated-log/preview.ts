@@ -17,7 +17,7 @@ type CurrentRegistry = RegistrySummary | { readonly reason: string }
 export interface LogRestorePreviewInput {
   /** The time when the backup was started. */
   readonly takenAt: string
-  readonly images: PreparedLogs
+  readonly preparedLogs: PreparedLogs
   readonly liveRegistry: CurrentRegistry
 }
 
@@ -40,20 +40,20 @@ export function describeTaskLoss(backupRegistry: RegistrySummary, registry: Curr
   )
 }
 
-export const describeAgentsOutOfService = (reason: string, names: readonly string[]): string =>
-  `All tasks end on ${formatShortList(names)}, which the backup has as ${reason}.`
+export const describeAgentsOutOfService = (reason: string, agentNames: readonly string[]): string =>
+  `All tasks end on ${formatShortList(agentNames)}, which the backup has as ${reason}.`
 
-export const describeAgentsWithoutOffers = (names: readonly string[]): string =>
-  `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(names)}.`
+export const describeAgentsWithoutOffers = (agentNames: readonly string[]): string =>
+  `Deactivated in the restored registry, and given no new tasks until \`dcosctl node activate\`: ${formatShortList(agentNames)}.`
 
-export function previewLogRestore({ takenAt, images, liveRegistry }: LogRestorePreviewInput): readonly Note[] {
-  const backupRegistry = summarizeRegistryInLogs(images)
+export function previewLogRestore({ takenAt, preparedLogs, liveRegistry }: LogRestorePreviewInput): readonly Note[] {
+  const backupRegistry = summarizeRegistryInLogs(preparedLogs)
   return omitFalse<Note>(
     ...(backupRegistry ? describeRegistry(takenAt, backupRegistry, liveRegistry) : []),
-    ...[...images].flatMap(([logName, { settled }]) =>
+    ...[...preparedLogs].flatMap(([logName, { settled }]) =>
       settled.length > 0 ? [`${logName}: the last write was under way when the backup was taken. It is kept.`] : [],
     ),
-    !images.has('overlay_replicated_log') &&
+    !preparedLogs.has('overlay_replicated_log') &&
       lossNote('The backup has no overlay log. It starts empty, and the overlay network assigns its subnets again.'),
   )
 }
@@ -73,14 +73,14 @@ function describeRegistry(takenAt: string, backup: RegistrySummary, liveRegistry
 }
 
 function describeAgentChanges({ agents, gone }: RegistrySummary, liveRegistry: RegistrySummary): readonly string[] {
-  const idsOf = (agentList: readonly { readonly id: string }[]) => new Set(agentList.map(({ id }) => id))
-  const backupIds = idsOf(agents)
-  const liveIds = idsOf(liveRegistry.agents)
+  const toIdSet = (agentList: readonly { readonly id: string }[]) => new Set(agentList.map(({ id }) => id))
+  const backupIds = toIdSet(agents)
+  const liveIds = toIdSet(liveRegistry.agents)
   const idsNotInBackup = [...liveIds].filter(id => !backupIds.has(id))
   const backupOnlyAgents = agents.filter(({ id }) => !liveIds.has(id))
-  const noLongerGoneIds = [...idsOf(liveRegistry.gone)].filter(id => !idsOf(gone).has(id))
+  const noLongerGoneIds = [...toIdSet(liveRegistry.gone)].filter(id => !toIdSet(gone).has(id))
   const listDeactivatedHosts = (agentList: typeof agents, otherAgents: typeof agents) => {
-    const activeIds = idsOf(otherAgents.filter(({ deactivated }) => !deactivated))
+    const activeIds = toIdSet(otherAgents.filter(({ deactivated }) => !deactivated))
     return agentList.flatMap(({ id, hostname, deactivated }) => (deactivated && activeIds.has(id) ? [hostname] : []))
   }
   const deactivatedHosts = listDeactivatedHosts(agents, liveRegistry.agents)
@@ -99,10 +99,10 @@ function describeAgentChanges({ agents, gone }: RegistrySummary, liveRegistry: R
 }
 
 function describeSettingChanges(backupRegistry: RegistrySummary, liveRegistry: RegistrySummary): readonly Note[] {
-  const { lacks, keeps } = diffRegistries(registryWithoutAgents(backupRegistry), registryWithoutAgents(liveRegistry))
+  const { missing, stale } = diffRegistries(registryWithoutAgents(backupRegistry), registryWithoutAgents(liveRegistry))
   return omitFalse<Note>(
-    lacks.length > 0 && lossNote(`Lost by this restore: ${formatShortList(lacks)}.`),
-    keeps.length > 0 && changeNote(`Back after it: ${formatShortList(keeps)}.`),
+    missing.length > 0 && lossNote(`Lost by this restore: ${formatShortList(missing)}.`),
+    stale.length > 0 && changeNote(`Back after it: ${formatShortList(stale)}.`),
   )
 }
 

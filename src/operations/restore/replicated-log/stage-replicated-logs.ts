@@ -22,10 +22,10 @@ export const stageReplicatedLogsHandler: ActionHandler<'lay-log-image'> = {
 
   async perform(action, ctx, stepContext) {
     const { source } = action
-    const logs = source
+    const preparedLogs = source
       ? await readPreparedLogs((await openBackupObjectPinnedByDigest(ctx, source)).plain())
       : new Map()
-    return stagePreparedLogs(ctx, toStagingRequest(action), logs, stepContext)
+    return stagePreparedLogs(ctx, toStagingRequest(action), preparedLogs, stepContext)
   },
 }
 
@@ -36,8 +36,8 @@ export async function stagePreparedLogs(
   logs: PreparedLogs,
   stepContext: StepContext,
 ): Promise<string> {
-  const request = { what: 'replicated-log', masters, room, image, epoch: undefined } as const
-  const stagedByteCount = await stageDataOnMasters(ctx, request, listFiles(logs), stepContext)
+  const stagingRequest = { what: 'replicated-log', masters, room, image, epoch: undefined } as const
+  const stagedByteCount = await stageDataOnMasters(ctx, stagingRequest, listFiles(logs), stepContext)
   return `${logs.size === 0 ? 'ready' : formatBytes(stagedByteCount)} on ${masters.join(', ')}`
 }
 

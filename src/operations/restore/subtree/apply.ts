@@ -40,10 +40,10 @@ type AppliedChange = ZnodeChange | { readonly kind: 'acl' }
 export interface ApplySubtreeOptions {
   /** Called for each change that the server has committed. */
   readonly onApplied?: (change: AppliedChange) => void
-  readonly fence: LockFenceZnode | undefined
+  readonly lockFence: LockFenceZnode | undefined
   readonly hasCredentials: boolean
   /** False if a server doesn't support container znodes. They are then created as persistent ones. */
-  readonly hasContainers: boolean
+  readonly supportsContainers: boolean
   readonly size?: MultiBatchLimits
   readonly signal?: AbortSignal
   readonly onProgress?: (doneCount: number, totalCount: number) => void
@@ -67,8 +67,8 @@ const wrapIfConflict = (path: ByteString, error: Error): Error =>
   conflictErrors.some(errorClass => error instanceof errorClass) ? new ConcurrentZnodeChangeError(path, error) : error
 
 /** The most multi requests in flight at a time: enough to keep the server busy without flooding it. */
-const maxMultisInFlight = { requests: 8, bytes: 4 * 1024 * 1024 }
-const maxAclsInFlight = { requests: 256, bytes: 4 * 1024 * 1024 }
+const maxMultisInFlight = { maxRequests: 8, maxBytes: 4 * 1024 * 1024 }
+const maxAclsInFlight = { maxRequests: 256, maxBytes: 4 * 1024 * 1024 }
 /**
  * The size limit for one ZooKeeper request. Servers close the connection on larger ones, unless their jute.maxbuffer
  * was raised.
@@ -81,12 +81,12 @@ const maxRequestBytes = 0xfffff
  */
 export async function applySubtreeDiff(
   client: BatchClient,
-  difference: SubtreeDiff,
+  subtreeDiff: SubtreeDiff,
   options: ApplySubtreeOptions,
 ): Promise<void> {
-  const { fence, size = defaultMultiBatchLimits, signal, onProgress, onApplied } = options
-  const { acls } = difference
-  const changeCount = countChanges(difference)
+  const { lockFence, size = defaultMultiBatchLimits, signal, onProgress, onApplied } = options
+  const { acls } = subtreeDiff
+  const changeCount = countChanges(subtreeDiff)
   let doneCount = 0
   const reportProgress = (changes: readonly AppliedChange[]) => {
     for (const change of changes) onApplied?.(change)
@@ -94,16 +94,16 @@ export async function applySubtreeDiff(
     onProgress?.(doneCount, changeCount)
   }
   const multiLimiter = new InFlightRequestLimiter(maxMultisInFlight)
-  for (const batch of batchZnodeChanges(listChanges(difference, options), size)) {
+  for (const batch of batchZnodeChanges(listChanges(subtreeDiff, options), size)) {
     signal?.throwIfAborted()
-    await multiLimiter.waitForCapacity(batch.bytes)
+    await multiLimiter.waitForCapacity(batch.estimatedBytes)
     multiLimiter.add(
-      batch.bytes,
-      commit(client, batch.changes, fence).then(() => reportProgress(batch.changes)),
+      batch.estimatedBytes,
+      commit(client, batch.changes, lockFence).then(() => reportProgress(batch.changes)),
     )
   }
   await multiLimiter.drain()
-  if (acls.length > 0 && fence) await commit(client, [], fence)
+  if (acls.length > 0 && lockFence) await commit(client, [], lockFence)
   const aclLimiter = new InFlightRequestLimiter(maxAclsInFlight)
   for (const { path, acl, version } of acls) {
     signal?.throwIfAborted()
@@ -129,12 +129,12 @@ const countChanges = ({ creates, sets, removes, acls, counters }: SubtreeDiff): 
 
 function* listChanges(
   { creates, sets, counters, removes }: SubtreeDiff,
-  { hasCredentials, hasContainers }: ApplySubtreeOptions,
+  { hasCredentials, supportsContainers }: ApplySubtreeOptions,
 ): Generator<ZnodeChange> {
   const temporaryAcl = buildAclForUnfinishedRestore(hasCredentials)
-  for (const { znode, temporarily } of creates) {
-    const kind = hasContainers ? znode.kind : 'persistent'
-    yield { kind: 'create', znode: { ...znode, kind }, acl: temporarily ? temporaryAcl : znode.acl }
+  for (const { znode, needsTemporaryAcl } of creates) {
+    const kind = supportsContainers ? znode.kind : 'persistent'
+    yield { kind: 'create', znode: { ...znode, kind }, acl: needsTemporaryAcl ? temporaryAcl : znode.acl }
   }
   for (const { znode, version } of sets) yield { kind: 'set', path: znode.path, data: znode.data, version }
   for (const { path, size } of counters) for (let left = size; left > 0; left--) yield { kind: 'count', parent: path }
@@ -152,10 +152,10 @@ async function commit(
   const label = `multi of ${changes.length} changes from ${firstChange ? getZnodeChangePath(firstChange) : 'a check'} on`
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const writeRequest = (writer: Parameters<Parameters<BatchClient['ask']>[1]>[0]) => {
-    const bytesBefore = writer.waiting
+    const bytesBefore = writer.pendingByteCount
     for (const change of operations) encodeZnodeChangeAsMultiOp(writer, change)
     writeMultiRequestTerminator(writer)
-    const requestBytes = writer.waiting - bytesBefore
+    const requestBytes = writer.pendingByteCount - bytesBefore
     if (requestBytes > maxRequestBytes && firstChange)
       sizeError = new OperationError(
         `${getZnodeChangePath(firstChange)} makes a request of ${requestBytes} bytes; servers take ${maxRequestBytes}, unless their jute.maxbuffer is raised`,
@@ -179,17 +179,17 @@ async function commit(
 
 function toMultiError(
   changes: readonly ZnodeChange[],
-  { index, code: error }: { readonly index: number; readonly code: number },
+  { opIndex, errorCode }: { readonly opIndex: number; readonly errorCode: number },
   lockFence: LockFenceZnode | undefined,
 ): Error {
   let opCount = 0
   const failedChange = changes.find(sentChange => {
     opCount += countMultiOps(sentChange)
-    return index < opCount
+    return opIndex < opCount
   })
-  if (!failedChange) return toZookeeperError(error, 'multi', '')
+  if (!failedChange) return toZookeeperError(errorCode, 'multi', '')
   const failedPath = getZnodeChangePath(failedChange)
-  const cause = toZookeeperError(error, `${failedChange.kind} ${failedPath}`, '')
+  const cause = toZookeeperError(errorCode, `${failedChange.kind} ${failedPath}`, '')
   if (failedChange.kind === 'check' && failedPath === lockFence?.path)
     return new WriteAfterLostLockError('another run has the lock, so this one stopped writing', { cause: cause })
   return wrapIfConflict(failedPath, cause)

@@ -7,8 +7,8 @@ import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { DesiredZnode } from './desired-subtree.ts'
 
 /** Container znodes exist since apache/zookeeper 3.5.1. Version 3.4 closes the connection if you create one. */
-export function supportsContainerZnodes(version: string | undefined): boolean {
-  const [, major = 0, minor = 0] = (/^(\d+)\.(\d+)/.exec(version ?? '') ?? []).map(Number)
+export function supportsContainerZnodes(zookeeperVersion: string | undefined): boolean {
+  const [, major = 0, minor = 0] = (/^(\d+)\.(\d+)/.exec(zookeeperVersion ?? '') ?? []).map(Number)
   return major > 3 || (major === 3 && minor >= 5)
 }
 
@@ -88,7 +88,7 @@ function estimateBytes(change: ZnodeChange): number {
 }
 
 export interface MultiBatchLimits {
-  readonly parts: number
+  readonly maxOpCount: number
   readonly bytes: number
 }
 
@@ -96,25 +96,25 @@ export interface MultiBatchLimits {
  * The default limits for one multi request. The byte limit is half of a server's limit for one request (jute.maxbuffer,
  * 1 MiB).
  */
-export const defaultMultiBatchLimits: MultiBatchLimits = { parts: 500, bytes: 512 * 1024 }
+export const defaultMultiBatchLimits: MultiBatchLimits = { maxOpCount: 500, bytes: 512 * 1024 }
 
 export interface ZnodeChangeBatch {
   readonly changes: readonly ZnodeChange[]
-  readonly bytes: number
+  readonly estimatedBytes: number
 }
 
 /** Groups changes into batches. A change that exceeds the limits is sent alone. */
 export function* batchZnodeChanges(
   changes: Iterable<ZnodeChange>,
-  { parts, bytes }: MultiBatchLimits,
+  { maxOpCount, bytes }: MultiBatchLimits,
 ): Generator<ZnodeChangeBatch> {
   let batch: ZnodeChange[] = []
   let opCount = 0
   let batchBytes = 0
   for (const change of changes) {
     const changeBytes = estimateBytes(change)
-    if (batch.length > 0 && (opCount + countMultiOps(change) > parts || batchBytes + changeBytes > bytes)) {
-      yield { changes: batch, bytes: batchBytes }
+    if (batch.length > 0 && (opCount + countMultiOps(change) > maxOpCount || batchBytes + changeBytes > bytes)) {
+      yield { changes: batch, estimatedBytes: batchBytes }
       batch = []
       opCount = 0
       batchBytes = 0
@@ -123,5 +123,5 @@ export function* batchZnodeChanges(
     opCount += countMultiOps(change)
     batchBytes += changeBytes
   }
-  if (batch.length > 0) yield { changes: batch, bytes: batchBytes }
+  if (batch.length > 0) yield { changes: batch, estimatedBytes: batchBytes }
 }

@@ -17,21 +17,21 @@ import { type DesiredSubtree, editDesiredSubtree, rebasePath } from './desired-s
 import { compareSubtree, type SubtreeComparison } from './reconcile-subtree.ts'
 
 export class SubtreePlanComparer {
-  readonly #path: string
+  readonly #sourcePath: string
   readonly #targetPath: string
-  readonly #backup: ApplicationZnodeCollector
+  readonly #backupZnodes: ApplicationZnodeCollector
 
   constructor({ path, into }: Pick<SubtreeRestore, 'path' | 'into'>) {
-    this.#path = path
+    this.#sourcePath = path
     this.#targetPath = into
-    this.#backup = this.#createCollector()
+    this.#backupZnodes = this.#createCollector()
   }
 
   /** Takes every znode of the backup, since an application's rules may need those beside the subtree. */
   readonly seeBackedUpZnode = (znodeKey: string, readZnode: () => BackedUpZnode): void => {
     const targetPath = this.#toTargetPath(znodeKeyToPath(znodeKey))
     if (targetPath === undefined) return
-    this.#backup.add(targetPath, () => {
+    this.#backupZnodes.add(targetPath, () => {
       const { data, lifetime } = readZnode()
       return { text: data?.toString() ?? '', isEphemeral: lifetime === 'ephemeral', mtimeMs: 0 }
     })
@@ -48,18 +48,18 @@ export class SubtreePlanComparer {
   ): Promise<SubtreeComparison & { readonly applications: ApplicationsAssessment }> {
     const liveZnodes = this.#createCollector()
     const unedited = await compareSubtree(client, subtree, modeAndCutoff, znode => addWalkedZnode(liveZnodes, znode))
-    addUnreadableZnodes(liveZnodes, unedited.unreadable)
+    addUnreadableZnodes(liveZnodes, unedited.unreadablePaths)
     await readEnclosingInstallations(client, this.#targetPath, liveZnodes)
     const { creates, acls, counters } = unedited.difference
     const changedPaths = [...creates, ...acls, ...counters].map(entry => znodeKeyToPath(getDiffEntryPath(entry)))
     const assessment = assessApplications(
       {
-        backup: this.#backup,
+        backup: this.#backupZnodes,
         liveTrees: [liveZnodes],
         installationById: dcos?.builtIns ?? new Map(),
         root: this.#targetPath,
         mode: modeAndCutoff.mode,
-        isCopy: this.#path !== this.#targetPath,
+        isToOtherPath: this.#sourcePath !== this.#targetPath,
         changedPaths: modeAndCutoff.mode === 'merge' ? changedPaths : undefined,
       },
       appOptions,
@@ -82,8 +82,8 @@ export class SubtreePlanComparer {
 
   /** In a copy, only the subtree itself counts. */
   #toTargetPath(backupPath: string): string | undefined {
-    if (this.#path === this.#targetPath) return backupPath
-    if (!isAtOrBelow(backupPath, this.#path)) return undefined
-    return rebasePath(backupPath, this.#path, this.#targetPath)
+    if (this.#sourcePath === this.#targetPath) return backupPath
+    if (!isAtOrBelow(backupPath, this.#sourcePath)) return undefined
+    return rebasePath(backupPath, this.#sourcePath, this.#targetPath)
   }
 }

@@ -39,14 +39,14 @@ export interface SubtreeRestoreModeAndCutoff {
 
 export interface SubtreeDiff extends PlannedCounters {
   /** Znodes to create, parents first. `temporarily` is true if the real ACL would lock us out, so it is set later. */
-  readonly creates: readonly { readonly znode: DesiredZnode; readonly temporarily: boolean }[]
+  readonly creates: readonly { readonly znode: DesiredZnode; readonly needsTemporaryAcl: boolean }[]
   readonly sets: readonly { readonly znode: DesiredZnode; readonly version: number; readonly bytesBefore: number }[]
   /** ACLs to set, children first. */
   readonly acls: readonly { readonly path: ByteString; readonly acl: readonly Acl[]; readonly version: number }[]
   /** Znodes to remove, children first. */
   readonly removes: readonly { readonly path: ByteString; readonly version: number; readonly bytesBefore: number }[]
   /** Znodes that differ from the backup, but are left as they are. */
-  readonly stays: {
+  readonly kept: {
     /** With `merge`: the number of znodes whose data or ACL differ. */
     readonly diffCount: number
     /** The number of znodes that are not in the backup. */
@@ -54,13 +54,13 @@ export interface SubtreeDiff extends PlannedCounters {
     /** With `mirror`: znodes created after the plan was made. */
     readonly later: readonly ByteString[]
     /** With `mirror`: the number of clients' ephemeral znodes. */
-    readonly ephemeral: number
+    readonly ephemeralCount: number
   }
   /** Ephemeral znodes at paths that the backup needs. Their clients must stop first. */
-  readonly inTheWay: readonly ByteString[]
+  readonly blockingEphemerals: readonly ByteString[]
   /** Znodes that our credentials can't read. They are assumed to match the backup. */
-  readonly unseen: readonly ByteString[]
-  readonly liveTree: { readonly znodes: number; readonly ephemerals: ReadonlyMap<ByteString, bigint> }
+  readonly unreadable: readonly ByteString[]
+  readonly liveTree: { readonly znodeCount: number; readonly sessionByEphemeralPath: ReadonlyMap<ByteString, bigint> }
 }
 
 export const isSubtreeDiffEmpty = ({ creates, sets, acls, counters, removes }: SubtreeDiff): boolean =>
@@ -68,13 +68,13 @@ export const isSubtreeDiffEmpty = ({ creates, sets, acls, counters, removes }: S
 
 /** An entry in any of the lists of a subtree diff. */
 export type SubtreeDiffEntry = { readonly path: ByteString } | { readonly znode: DesiredZnode }
-export const getDiffEntryPath = (change: SubtreeDiffEntry): ByteString =>
-  'znode' in change ? change.znode.path : change.path
+export const getDiffEntryPath = (diffEntry: SubtreeDiffEntry): ByteString =>
+  'znode' in diffEntry ? diffEntry.znode.path : diffEntry.path
 
 /** The state of an ancestor of the subtree. `waiting` is the version of a temporary ACL that a restore gave it. */
 export interface AncestorZnodeState {
   readonly znode: DesiredZnode
-  readonly is: 'missing' | 'there' | { readonly waiting: number }
+  readonly is: 'missing' | 'there' | { readonly temporaryAclVersion: number }
 }
 
 interface ExtraZnode {
@@ -88,19 +88,19 @@ interface ExtraZnode {
 export class SubtreeComparer {
   readonly #subtree: DesiredSubtree
   readonly #rule: SubtreeRestoreModeAndCutoff
-  readonly #createdCounts = new Map<ByteString, number>()
+  readonly #liveCreatedCountByPath = new Map<ByteString, number>()
   readonly #sets: { znode: DesiredZnode; version: number; bytesBefore: number }[] = []
   readonly #acls: { path: ByteString; acl: readonly Acl[]; version: number }[] = []
   readonly #extraZnodes: ExtraZnode[] = []
-  readonly #ephemerals = new Map<ByteString, bigint>()
-  readonly #inTheWay: ByteString[] = []
-  readonly #hiddenPaths: ByteString[] = []
-  readonly #otherLocks = new Set<ByteString>()
+  readonly #sessionByPath = new Map<ByteString, bigint>()
+  readonly #blockingEphemerals: ByteString[] = []
+  readonly #maskedAclPaths: ByteString[] = []
+  readonly #otherLockPaths = new Set<ByteString>()
   #diffCount = 0
-  #liveCount = 0
+  #liveZnodeCount = 0
 
-  constructor(wanted: DesiredSubtree, modeAndCutoff: SubtreeRestoreModeAndCutoff) {
-    this.#subtree = wanted
+  constructor(desiredSubtree: DesiredSubtree, modeAndCutoff: SubtreeRestoreModeAndCutoff) {
+    this.#subtree = desiredSubtree
     this.#rule = modeAndCutoff
   }
 
@@ -112,12 +112,12 @@ export class SubtreeComparer {
 
   see({ path, data, acl, stat }: WalkedZnode): void {
     if (!this.wants(path)) return
-    this.#liveCount++
+    this.#liveZnodeCount++
     const ephemeralOwner = readEphemeralOwner(stat)
-    if (ephemeralOwner !== 0n) this.#ephemerals.set(path, ephemeralOwner)
+    if (ephemeralOwner !== 0n) this.#sessionByPath.set(path, ephemeralOwner)
     const wanted = this.#subtree.znodes.get(path)
     const priorState = { version: readDataVersion(stat), bytesBefore: data?.length ?? 0 }
-    if (isTokenOfOtherLock(path, data)) this.#otherLocks.add(getParentZnodePath(path))
+    if (isTokenOfOtherLock(path, data)) this.#otherLockPaths.add(getParentZnodePath(path))
     if (!wanted) {
       // A quota is the server's setting, so only a mirror that names it deletes it.
       if (this.#subtree.root === '/' && belongsToQuota(path, this.#subtree.chroot)) return
@@ -125,16 +125,16 @@ export class SubtreeComparer {
         this.#extraZnodes.push({ path, ...priorState, czxid: readCzxid(stat), isEphemeral: ephemeralOwner !== 0n })
       return
     }
-    this.#createdCounts.set(path, readCreatedChildCount(stat))
+    this.#liveCreatedCountByPath.set(path, readCreatedChildCount(stat))
     if (ephemeralOwner !== 0n) {
-      this.#inTheWay.push(path)
+      this.#blockingEphemerals.push(path)
       return
     }
     const isSet = isQuotaStatsPath(path, this.#subtree.chroot) || isSameZnodeData(data, wanted.data)
     const hasSameAcl = isSameAcl(acl, wanted.acl)
     if (isAclOfUnfinishedRestore(acl) && !hasSameAcl)
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
-    else if (!hasSameAcl && hasMaskedAclPasswordDigest(acl)) this.#hiddenPaths.push(path)
+    else if (!hasSameAcl && hasMaskedAclPasswordDigest(acl)) this.#maskedAclPaths.push(path)
     else if (!hasSameAcl && this.#rule.mode !== 'merge')
       this.#acls.push({ path, acl: wanted.acl, version: readAclVersion(stat) })
     if (!isSet && (this.#rule.mode !== 'merge' || wanted.isEdited)) this.#sets.push({ znode: wanted, ...priorState })
@@ -144,10 +144,10 @@ export class SubtreeComparer {
 
   /** Returns the diff. `unreadablePaths` lists the paths that the walk could not read. */
   result(unreadablePaths: readonly ByteString[], ancestors: readonly AncestorZnodeState[]): SubtreeDiff {
-    const hiddenPaths = new Set(unreadablePaths)
-    const blockedPaths = new Set([...hiddenPaths, ...this.#inTheWay])
+    const unreadablePathSet = new Set(unreadablePaths)
+    const blockedPaths = new Set([...unreadablePathSet, ...this.#blockingEphemerals])
     const missingZnodes = [...this.#subtree.znodes.values()]
-      .filter(({ path }) => !this.#createdCounts.has(path) && !isUnder(blockedPaths, path, this.#subtree.root))
+      .filter(({ path }) => !this.#liveCreatedCountByPath.has(path) && !isUnder(blockedPaths, path, this.#subtree.root))
       .sort((a, b) => (a.path < b.path ? -1 : 1))
     const newZnodes = [...ancestors.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missingZnodes]
     const made = new Map<ByteString, number>()
@@ -155,18 +155,18 @@ export class SubtreeComparer {
     const counterGaps: CounterGap[] = []
     for (const { path, createdCount } of this.#subtree.znodes.values()) {
       if (isUnder(blockedPaths, path, this.#subtree.root)) continue
-      const size = createdCount - (this.#createdCounts.get(path) ?? 0) - (made.get(path) ?? 0)
-      if (Number.isSafeInteger(size) && size > 0) counterGaps.push({ path, size })
+      const missingSteps = createdCount - (this.#liveCreatedCountByPath.get(path) ?? 0) - (made.get(path) ?? 0)
+      if (Number.isSafeInteger(missingSteps) && missingSteps > 0) counterGaps.push({ path, size: missingSteps })
     }
     const { counters, skippedCounters } = planCounters(counterGaps, this.#subtree, this.#rule.skipCountersAbove)
     const counterPaths = new Set(counters.map(({ path }) => path))
     const creates = newZnodes.map(znode => ({
       znode,
-      temporarily: (made.has(znode.path) || counterPaths.has(znode.path)) && !canAnyoneChangeChildren(znode.acl),
+      needsTemporaryAcl: (made.has(znode.path) || counterPaths.has(znode.path)) && !canAnyoneChangeChildren(znode.acl),
     }))
-    const deferred = creates.filter(({ temporarily }) => temporarily)
+    const deferred = creates.filter(({ needsTemporaryAcl }) => needsTemporaryAcl)
     const waiting = ancestors.flatMap(({ znode: { path, acl }, is }) =>
-      typeof is === 'object' ? [{ path, acl, version: is.waiting }] : [],
+      typeof is === 'object' ? [{ path, acl, version: is.temporaryAclVersion }] : [],
     )
     const acls = [...this.#acls, ...waiting, ...deferred.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
     acls.sort((a, b) => (a.path < b.path ? 1 : -1))
@@ -177,34 +177,34 @@ export class SubtreeComparer {
       counters,
       skippedCounters,
       ...this.#removals(),
-      inTheWay: this.#inTheWay,
-      unseen: [...this.#hiddenPaths, ...hiddenPaths],
-      liveTree: { znodes: this.#liveCount, ephemerals: this.#ephemerals },
+      blockingEphemerals: this.#blockingEphemerals,
+      unreadable: [...this.#maskedAclPaths, ...unreadablePathSet],
+      liveTree: { znodeCount: this.#liveZnodeCount, sessionByEphemeralPath: this.#sessionByPath },
     }
   }
 
-  #removals(): Pick<SubtreeDiff, 'removes' | 'stays'> {
+  #removals(): Pick<SubtreeDiff, 'removes' | 'kept'> {
     const diffCount = this.#diffCount
-    const extraZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLocks))
+    const extraZnodes = this.#extraZnodes.filter(({ path }) => !isAtOrBelowAny(path, this.#otherLockPaths))
     if (this.#rule.mode !== 'mirror')
-      return { removes: [], stays: { diffCount, extraCount: extraZnodes.length, later: [], ephemeral: 0 } }
+      return { removes: [], kept: { diffCount, extraCount: extraZnodes.length, later: [], ephemeralCount: 0 } }
     const isNewerThanPlan = ({ czxid, isEphemeral }: ExtraZnode) => !isEphemeral && czxid > this.#rule.removesUpTo
     const keptPaths = new Set<ByteString>()
     const keepWithParents = (kept: ByteString) => {
       for (let path = kept; path !== '/' && !keptPaths.has(path); path = getParentZnodePath(path)) keptPaths.add(path)
     }
     for (const znode of extraZnodes) if (znode.isEphemeral || isNewerThanPlan(znode)) keepWithParents(znode.path)
-    for (const lockPath of this.#otherLocks) keepWithParents(lockPath)
+    for (const lockPath of this.#otherLockPaths) keepWithParents(lockPath)
     // Ephemeral znodes of the backup stay if they exist, and so do their parents.
-    for (const ephemeral of this.#subtree.ephemerals) if (this.#ephemerals.has(ephemeral)) keepWithParents(ephemeral)
+    for (const ephemeral of this.#subtree.ephemerals) if (this.#sessionByPath.has(ephemeral)) keepWithParents(ephemeral)
     const removals = extraZnodes.filter(({ path }) => !keptPaths.has(path)).reverse()
     return {
       removes: removals.map(({ path, version, bytesBefore }) => ({ path, version, bytesBefore })),
-      stays: {
+      kept: {
         diffCount,
         extraCount: extraZnodes.length - removals.length,
         later: extraZnodes.filter(isNewerThanPlan).map(({ path }) => path),
-        ephemeral: extraZnodes.filter(({ isEphemeral }) => isEphemeral).length,
+        ephemeralCount: extraZnodes.filter(({ isEphemeral }) => isEphemeral).length,
       },
     }
   }

@@ -29,15 +29,15 @@ export function planCounters(
 ): PlannedCounters {
   const hasContainers = gaps.some(({ path }) => znodes.get(path)?.kind === 'container')
   const parentPaths = new Set(hasContainers ? znodes.keys().map(getParentZnodePath) : [])
-  const increments = gaps.flatMap(({ path, size }) => {
+  const counterIncrements = gaps.flatMap(({ path, size }) => {
     const znode = znodes.get(path)
     if (znode?.kind !== 'container' || parentPaths.has(path)) return [{ path, size }]
     // Within a minute of its first step, the server deletes an empty container and its counter (ContainerManager.java).
     return size === znode.createdCount ? [{ path, size: 1 }] : []
   })
   return {
-    counters: increments.filter(({ size }) => size <= maxSteps),
-    skippedCounters: increments.filter(({ size }) => size > maxSteps),
+    counters: counterIncrements.filter(({ size }) => size <= maxSteps),
+    skippedCounters: counterIncrements.filter(({ size }) => size > maxSteps),
   }
 }
 
@@ -80,18 +80,18 @@ const progressIntervalMs = { least: 3_000, most: 60_000 }
 export function createProgressReporter(
   log: (text: string) => void,
   getNowMs: () => number = () => performance.now(),
-): (doneCount: number, total: number) => void {
-  let baseline: { readonly atMs: number; readonly done: number; readonly total: number } | undefined
+): (doneCount: number, totalCount: number) => void {
+  let baseline: { readonly atMs: number; readonly doneCount: number; readonly total: number } | undefined
   let loggedAtMs = getNowMs()
-  return (done, total) => {
-    const atMs = getNowMs()
+  return (doneCount, total) => {
+    const nowMs = getNowMs()
     // After a conflict the changes are counted again.
-    if (baseline?.total !== total || done < baseline.done) baseline = { atMs, done, total }
-    const elapsedMs = atMs - baseline.atMs
+    if (baseline?.total !== total || doneCount < baseline.doneCount) baseline = { atMs: nowMs, doneCount, total }
+    const elapsedMs = nowMs - baseline.atMs
     const intervalMs = Math.min(progressIntervalMs.most, Math.max(progressIntervalMs.least, elapsedMs / 10))
-    if (atMs - loggedAtMs < intervalMs || done === baseline.done) return
-    loggedAtMs = atMs
-    const secondsLeft = ((total - done) * elapsedMs) / (done - baseline.done) / 1000
-    log(`${done} of ${total} changes done, about ${formatRoughDuration(secondsLeft)} left`)
+    if (nowMs - loggedAtMs < intervalMs || doneCount === baseline.doneCount) return
+    loggedAtMs = nowMs
+    const secondsLeft = ((total - doneCount) * elapsedMs) / (doneCount - baseline.doneCount) / 1000
+    log(`${doneCount} of ${total} changes done, about ${formatRoughDuration(secondsLeft)} left`)
   }
 }

@@ -46,7 +46,7 @@ export interface DesiredSubtree {
   /** Znodes that stay as they are, with all below them. */
   readonly keptPaths?: ReadonlySet<ByteString>
   /** The number of TTL znodes, which are restored as persistent ones. */
-  readonly ttls: number
+  readonly ttlZnodeCount: number
   /** The number of membership znodes of Mesos' replicated logs, which are never restored. */
   readonly members: number
 }
@@ -54,21 +54,21 @@ export interface DesiredSubtree {
 /** Collects the znodes at and below `from`, and rebases their paths onto `to`. */
 export class DesiredSubtreeBuilder {
   readonly #from: ByteString
-  readonly #to: ByteString
+  readonly #targetRoot: ByteString
   readonly #chroot: string
   readonly #backupChroot: string
   readonly #znodes = new Map<ByteString, DesiredZnode>()
-  readonly #ancestors = new Map<ByteString, DesiredZnode>()
-  readonly #ephemerals = new Set<ByteString>()
+  readonly #ancestorByPath = new Map<ByteString, DesiredZnode>()
+  readonly #ephemeralPaths = new Set<ByteString>()
   readonly #otherLocks = new Set<ByteString>()
-  #ttls = 0
-  #members = 0
+  #ttlZnodeCount = 0
+  #mesosLogMemberCount = 0
 
   constructor(sourceRoot: ByteString, targetRoot: ByteString, chroot = '', backupChroot = chroot) {
     this.#backupChroot = backupChroot
     this.#chroot = chroot
     this.#from = sourceRoot
-    this.#to = targetRoot
+    this.#targetRoot = targetRoot
   }
 
   /** True if the path is in the subtree or an ancestor of it. Other paths need not be read. */
@@ -80,24 +80,24 @@ export class DesiredSubtreeBuilder {
   add({ path, data, acl, lifetime, createdCount }: BackedUpZnode): void {
     const kind = lifetime === 'container' ? 'container' : 'persistent'
     if (!isAtOrBelow(path, this.#from)) {
-      if (this.#from === this.#to && path !== '/' && lifetime !== 'ephemeral')
-        this.#ancestors.set(path, { path, data, acl, kind, createdCount: 0 })
+      if (this.#from === this.#targetRoot && path !== '/' && lifetime !== 'ephemeral')
+        this.#ancestorByPath.set(path, { path, data, acl, kind, createdCount: 0 })
       return
     }
     if (mesosLogReplicaZnodePaths.some(root => path !== root && isAtOrBelow(path, root))) {
-      this.#members++
+      this.#mesosLogMemberCount++
       return
     }
-    const target = rebasePath(path, this.#from, this.#to)
+    const target = rebasePath(path, this.#from, this.#targetRoot)
     if (!isRestorablePath(path, this.#backupChroot) || !isRestorablePath(target, this.#chroot)) return
     // In a copy of `/`, quotas would lack their parents, which are the server's own.
     if (this.#from === '/' && belongsToQuota(path, this.#backupChroot) && !belongsToQuota(target, this.#chroot)) return
     if (isTokenOfOtherLock(path, data)) this.#otherLocks.add(getParentZnodePath(target))
     if (lifetime === 'ephemeral') {
-      this.#ephemerals.add(target)
+      this.#ephemeralPaths.add(target)
       return
     }
-    if (lifetime === 'ttl') this.#ttls++
+    if (lifetime === 'ttl') this.#ttlZnodeCount++
     this.#znodes.set(target, { path: target, data, acl, kind, createdCount })
   }
 
@@ -106,13 +106,13 @@ export class DesiredSubtreeBuilder {
     if (this.#otherLocks.size > 0)
       for (const path of this.#znodes.keys()) if (isAtOrBelowAny(path, this.#otherLocks)) this.#znodes.delete(path)
     return {
-      root: this.#to,
+      root: this.#targetRoot,
       chroot: this.#chroot,
       znodes: this.#znodes,
-      ancestors: listAncestors(this.#to).map(path => this.#ancestors.get(path) ?? emptyZnode(path)),
-      ephemerals: this.#ephemerals,
-      ttls: this.#ttls,
-      members: this.#members,
+      ancestors: listAncestors(this.#targetRoot).map(path => this.#ancestorByPath.get(path) ?? emptyZnode(path)),
+      ephemerals: this.#ephemeralPaths,
+      ttlZnodeCount: this.#ttlZnodeCount,
+      members: this.#mesosLogMemberCount,
     }
   }
 }
@@ -134,17 +134,17 @@ export function editDesiredSubtree(subtree: DesiredSubtree, edits: ZnodeEdits | 
   if (!edits) return subtree
   const keptPaths = new Set(edits.keep.map(pathToByteString))
   const droppedPaths = new Set([...keptPaths, ...edits.leaveOut.map(pathToByteString)])
-  const znodes = new Map([...subtree.znodes].filter(([path]) => !isAtOrBelowAny(path, droppedPaths)))
+  const znodeByPath = new Map([...subtree.znodes].filter(([path]) => !isAtOrBelowAny(path, droppedPaths)))
   /** A znode that the backup lacks gets the ACL of its parent. */
   function getOrAdd(path: ByteString): DesiredZnode {
-    const znode = znodes.get(path)
+    const znode = znodeByPath.get(path)
     if (znode) return znode
     const acl = path === subtree.root ? OPEN_ACL : getOrAdd(getParentKey(path) || '/').acl
     const newZnode = { path, data: null, acl, kind: 'persistent', createdCount: 0 } as const
-    znodes.set(path, newZnode)
+    znodeByPath.set(path, newZnode)
     return newZnode
   }
   for (const [path, data] of toEditedZnodeData(edits))
-    if (isAtOrBelow(path, subtree.root)) znodes.set(path, { ...getOrAdd(path), data, isEdited: true })
-  return { ...subtree, znodes, keptPaths }
+    if (isAtOrBelow(path, subtree.root)) znodeByPath.set(path, { ...getOrAdd(path), data, isEdited: true })
+  return { ...subtree, znodes: znodeByPath, keptPaths }
 }

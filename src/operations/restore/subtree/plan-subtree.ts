@@ -77,7 +77,7 @@ export async function planSubtreeRestore(
   }
   // Compare every znode across the ZooKeeper members, because counts would miss a lost data change. Later connections
   // then avoid a member that disagrees.
-  const [version, memberComparison] = await Promise.all([
+  const [oldestZookeeperVersion, memberComparison] = await Promise.all([
     findOldestZookeeperVersion(ctx),
     compareMembersAsFarAsPossible(ctx, listMasterNames(ctx)),
   ])
@@ -88,25 +88,25 @@ export async function planSubtreeRestore(
         masterAddresses: ctx.file.masters.map(({ address }) => address),
         warnings: warnOfDcosServices(wanted.root, wanted.znodes.keys()),
       }
-  const noCutoffRule = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
+  const modeWithoutCutoff = toRestoreModeAndCutoff({ ...baseAction, removesUpTo: formatHex((1n << 63n) - 1n) })
   const hasCredentials = hasZookeeperUser(ctx.file.zookeeper)
   const [{ difference, upTo, applications }, quotas] = await Promise.all([
     withBatchClient(ctx, client =>
-      comparer.compare(client, wanted, noCutoffRule, appOptions, options.acceptedRisks ?? [], dcosFacts),
+      comparer.compare(client, wanted, modeWithoutCutoff, appOptions, options.acceptedRisks ?? [], dcosFacts),
     ),
     withBatchClient(ctx, readQuotas, { chroot: '' }),
   ])
   const { edits } = applications
-  const subtree: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
-  const bufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
+  const restore: SubtreeRestore = { ...baseAction, at: zxid, removesUpTo: formatHex(upTo), ...(edits && { edits }) }
+  const maxBufferLimits = [...(ctx.setupAtLogin?.values() ?? [])].flatMap(setup => getMaxBufferBytes(setup) ?? [])
   const previewNotes = previewSubtreeRestore({
-    subtree,
-    wanted,
+    restore,
+    desired: wanted,
     stateLabel: of,
-    difference,
+    subtreeDiff: difference,
     hasCredentials,
-    version,
-    maxBufferBytes: bufferLimits.length > 0 ? Math.min(...bufferLimits) : defaultMaxBufferBytes,
+    oldestZookeeperVersion,
+    maxBufferBytes: maxBufferLimits.length > 0 ? Math.min(...maxBufferLimits) : defaultMaxBufferBytes,
     warnings: [
       ...describeExceededQuotas(quotas, difference, chroot),
       ...(dcosFacts?.warnings ?? []),
@@ -116,7 +116,7 @@ export async function planSubtreeRestore(
   const { cluster } = ctx.file
   const plan = buildRestoreSubtreePlan(
     { cluster: { name: cluster.name, id: cluster.id }, masters: listMasterNames(ctx) },
-    subtree,
+    restore,
     hasDivergedMembers(memberComparison) ? [formatDisagreementNote(memberComparison), ...previewNotes] : previewNotes,
     [...accepted, ...applications.accepted],
     getGateTimeouts(ctx.file).cluster,

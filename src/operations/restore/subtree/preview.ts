@@ -18,16 +18,16 @@ import { describeCounters } from './counters.ts'
 import type { DesiredSubtree } from './desired-subtree.ts'
 
 export interface SubtreePreviewInput {
-  readonly subtree: SubtreeRestore
-  readonly wanted: DesiredSubtree
+  readonly restore: SubtreeRestore
+  readonly desired: DesiredSubtree
   /** A description of which state the backup holds. */
   readonly stateLabel: string
-  readonly difference: SubtreeDiff
+  readonly subtreeDiff: SubtreeDiff
   /** What to stop first. */
   readonly warnings: readonly string[]
   readonly hasCredentials: boolean
   /** The ZooKeeper version of the oldest server. */
-  readonly version: string | undefined
+  readonly oldestZookeeperVersion: string | undefined
   /** The smallest jute.maxbuffer of the servers. */
   readonly maxBufferBytes: number
 }
@@ -42,64 +42,64 @@ export function previewSubtreeRestore(input: SubtreePreviewInput): readonly Note
 const formatPaths = (paths: readonly ByteString[]): string =>
   formatShortList(paths.map(path => znodeKeyToPath(path === '/' ? '' : path)))
 
-function describeChanges({ subtree, wanted, stateLabel, difference }: SubtreePreviewInput): readonly Note[] {
-  const { creates, sets, acls, removes, liveTree } = difference
+function describeChanges({ restore, desired, stateLabel, subtreeDiff }: SubtreePreviewInput): readonly Note[] {
+  const { creates, sets, acls, removes, liveTree } = subtreeDiff
   const buildNote = (label: string, changes: readonly SubtreeDiffEntry[], toNote = changeNote) =>
     changes.length > 0 && toNote(`${label} ${changes.length}: ${formatPaths(changes.map(getDiffEntryPath))}`)
   const createdPaths = new Set(creates.map(getDiffEntryPath))
   const changedAcls = acls.filter(({ path }) => !createdPaths.has(path))
   return omitFalse<Note>(
-    `${subtree.path} in the backup: ${formatCount(wanted.znodes.size, 'znode')}, ${stateLabel}. ${subtree.into} now: ${formatCount(liveTree.znodes, 'znode')}.`,
-    isSubtreeDiffEmpty(difference) && changeNote('Nothing to do: it already matches the backup.'),
+    `${restore.path} in the backup: ${formatCount(desired.znodes.size, 'znode')}, ${stateLabel}. ${restore.into} now: ${formatCount(liveTree.znodeCount, 'znode')}.`,
+    isSubtreeDiffEmpty(subtreeDiff) && changeNote('Nothing to do: it already matches the backup.'),
     buildNote('Will create', creates),
     buildNote('Will update the data of', sets),
     buildNote('Will update the ACL of', changedAcls),
     buildNote('Will DELETE', removes, lossNote),
-    ...describeCounters(difference),
+    ...describeCounters(subtreeDiff),
   )
 }
 
-function describeKept({ subtree, wanted, difference }: SubtreePreviewInput): readonly Note[] {
-  const { stays, inTheWay, unseen } = difference
-  const { how } = subtree
+function describeKept({ restore, desired, subtreeDiff }: SubtreePreviewInput): readonly Note[] {
+  const { kept, blockingEphemerals, unreadable } = subtreeDiff
+  const { how } = restore
   return omitFalse<Note>(
-    stays.diffCount > 0 &&
-      `Changed since the backup, and kept: ${formatCount(stays.diffCount, 'znode')}. --how overwrite would undo that.`,
-    stays.extraCount > 0 &&
+    kept.diffCount > 0 &&
+      `Changed since the backup, and kept: ${formatCount(kept.diffCount, 'znode')}. --how overwrite would undo that.`,
+    kept.extraCount > 0 &&
       how !== 'mirror' &&
-      `Created since the backup, and kept: ${formatCount(stays.extraCount, 'znode')}. --how mirror would delete them.`,
-    stays.extraCount > 0 &&
+      `Created since the backup, and kept: ${formatCount(kept.extraCount, 'znode')}. --how mirror would delete them.`,
+    kept.extraCount > 0 &&
       how === 'mirror' &&
-      `Not in the backup, not deleted: ${formatCount(stays.extraCount, 'znode')}, because clients have ephemeral znodes or a lock of dcosctl there.`,
+      `Not in the backup, not deleted: ${formatCount(kept.extraCount, 'znode')}, because clients have ephemeral znodes or a lock of dcosctl there.`,
     how === 'mirror' && 'Znodes that are created after this plan was made are not deleted.',
-    inTheWay.length > 0 &&
+    blockingEphemerals.length > 0 &&
       lossNote(
-        `NOT restored, with everything below: ${formatPaths(inTheWay)}. A client has an ephemeral znode there; stop that client first.`,
+        `NOT restored, with everything below: ${formatPaths(blockingEphemerals)}. A client has an ephemeral znode there; stop that client first.`,
       ),
-    unseen.length > 0 &&
-      `Not readable, not changed: ${formatPaths(unseen)}. Set zookeeper.auth or sasl in the cluster file to get access.`,
-    wanted.ephemerals.size > 0 &&
-      `Not restored: ${formatCount(wanted.ephemerals.size, 'ephemeral znode')}, because the sessions are gone.`,
-    wanted.members > 0 &&
-      `Not restored: ${formatCount(wanted.members, 'member')} of Mesos' replicated logs, because the masters write them themselves.`,
+    unreadable.length > 0 &&
+      `Not readable, not changed: ${formatPaths(unreadable)}. Set zookeeper.auth or sasl in the cluster file to get access.`,
+    desired.ephemerals.size > 0 &&
+      `Not restored: ${formatCount(desired.ephemerals.size, 'ephemeral znode')}, because the sessions are gone.`,
+    desired.members > 0 &&
+      `Not restored: ${formatCount(desired.members, 'member')} of Mesos' replicated logs, because the masters write them themselves.`,
   )
 }
 
-function clientWarnings({ difference, warnings }: SubtreePreviewInput): readonly string[] {
-  const { ephemerals } = difference.liveTree
-  const sessions = new Set(ephemerals.values())
+function clientWarnings({ subtreeDiff, warnings }: SubtreePreviewInput): readonly string[] {
+  const { sessionByEphemeralPath } = subtreeDiff.liveTree
+  const sessionIds = new Set(sessionByEphemeralPath.values())
   return omitFalse(
     ...warnings,
-    sessions.size > 0 &&
-      `${formatCount(sessions.size, 'client')} with ephemeral znodes there will see the changes one by one. Their sessions: ${formatSessions(ephemerals)}.`,
+    sessionIds.size > 0 &&
+      `${formatCount(sessionIds.size, 'client')} with ephemeral znodes there will see the changes one by one. Their sessions: ${formatSessions(sessionByEphemeralPath)}.`,
   )
 }
 
 function describeLosses(input: SubtreePreviewInput): readonly Note[] {
-  const { wanted, difference, hasCredentials, version, maxBufferBytes } = input
-  const temporaryAclCount = difference.creates.filter(({ temporarily }) => temporarily).length
-  const containerCount = difference.creates.filter(({ znode }) => znode.kind === 'container').length
-  const large = difference.creates
+  const { desired, subtreeDiff, hasCredentials, oldestZookeeperVersion, maxBufferBytes } = input
+  const temporaryAclCount = subtreeDiff.creates.filter(({ needsTemporaryAcl }) => needsTemporaryAcl).length
+  const containerCount = subtreeDiff.creates.filter(({ znode }) => znode.kind === 'container').length
+  const large = subtreeDiff.creates
     .filter(({ znode }) => (znode.data?.length ?? 0) > maxBufferBytes - requestOverheadBytes)
     .map(({ znode }) => znode.path)
   return omitFalse<Note>(
@@ -107,9 +107,9 @@ function describeLosses(input: SubtreePreviewInput): readonly Note[] {
       !hasCredentials &&
       `${formatCount(temporaryAclCount, 'znode')} can be written by anyone until everything below is restored, because the cluster file has no zookeeper.auth or sasl.`,
     containerCount > 0 &&
-      !supportsContainerZnodes(version) &&
-      `${formatCount(containerCount, 'container')} will become persistent znodes: ZooKeeper ${version ?? 'of an unknown version'} has no containers.`,
-    wanted.ttls > 0 && `${formatCount(wanted.ttls, 'TTL znode')} will become persistent znodes.`,
+      !supportsContainerZnodes(oldestZookeeperVersion) &&
+      `${formatCount(containerCount, 'container')} will become persistent znodes: ZooKeeper ${oldestZookeeperVersion ?? 'of an unknown version'} has no containers.`,
+    desired.ttlZnodeCount > 0 && `${formatCount(desired.ttlZnodeCount, 'TTL znode')} will become persistent znodes.`,
     large.length > 0 && lossNote(`Too large for the servers unless you raise jute.maxbuffer: ${formatPaths(large)}.`),
     'Restored znodes get new versions, zxids and times.',
   )
@@ -128,14 +128,14 @@ export async function readQuotas(client: BatchClient): Promise<readonly Quota[]>
  */
 export function describeExceededQuotas(quotas: readonly Quota[], difference: SubtreeDiff, chroot: string): string[] {
   const chrootPrefix = pathToByteString(chroot)
-  return quotas.flatMap(({ path, hardLimit, usage }) => {
-    const growth = measureGrowth(difference, changedPath => isAtOrBelow(chrootPrefix + changedPath, path))
-    const shownPath = znodeKeyToPath(path)
-    return units.flatMap(([unit, setquotaFlag]) => {
-      const limit = hardLimit[unit]
-      const newUsage = usage[unit] + growth[unit]
-      if (limit === undefined || growth[unit] <= 0 || newUsage <= limit) return []
-      return `${shownPath} will have ${newUsage} ${unit}, and its hard quota allows ${limit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${setquotaFlag} LIMIT ${shellQuoteIfNeeded(shownPath)}`
+  return quotas.flatMap(({ limitedPath, hardLimit, usage }) => {
+    const usageGrowth = measureGrowth(difference, changedPath => isAtOrBelow(chrootPrefix + changedPath, limitedPath))
+    const shownPath = znodeKeyToPath(limitedPath)
+    return units.flatMap(([quotaUnit, setquotaFlag]) => {
+      const limit = hardLimit[quotaUnit]
+      const newUsage = usage[quotaUnit] + usageGrowth[quotaUnit]
+      if (limit === undefined || usageGrowth[quotaUnit] <= 0 || newUsage <= limit) return []
+      return `${shownPath} will have ${newUsage} ${quotaUnit}, and its hard quota allows ${limit}. Servers with enforceQuota then refuse writes there, maybe those of this restore too. Raise it first, in zkCli.sh:  setquota ${setquotaFlag} LIMIT ${shellQuoteIfNeeded(shownPath)}`
     })
   })
 }

@@ -52,11 +52,11 @@ export async function readBackedUpSubtree(
     if (builder.wants(znodePath)) builder.add(readZnode())
   }
   const { content } = opened.object
-  const of =
+  const stateLabel =
     content.kind === 'zookeeper-files'
       ? await fromFiles(opened, { fuzzEnd: BigInt(content.fuzzEnd), upTo: at === null ? undefined : BigInt(at) }, visit)
       : await fromZnodes(opened, visit)
-  return { wanted: editDesiredSubtree(builder.result(), edits), of }
+  return { wanted: editDesiredSubtree(builder.result(), edits), of: stateLabel }
 }
 
 async function fromZnodes({ plain }: OpenedBackupObject, visitZnode: ZnodeObserver): Promise<string> {

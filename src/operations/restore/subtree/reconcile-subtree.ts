@@ -22,7 +22,7 @@ export interface SubtreeComparison {
   /** Znodes that were created after this zxid were not compared. */
   readonly upTo: bigint
   /** The paths that our credentials may not read. */
-  readonly unreadable: readonly string[]
+  readonly unreadablePaths: readonly string[]
 }
 
 /** Compares the wanted znodes with ZooKeeper, without changing anything. */
@@ -42,7 +42,7 @@ export async function compareSubtree(
       onZnode?.(liveZnode)
     },
   })
-  return { difference: comparer.result(unreadable, ancestorStates), upTo: bounds.last, unreadable }
+  return { difference: comparer.result(unreadable, ancestorStates), upTo: bounds.last, unreadablePaths: unreadable }
 }
 
 /**
@@ -57,7 +57,7 @@ async function inspectAncestor(client: BatchClient, znode: DesiredZnode): Promis
     return {
       znode,
       is: isAclOfUnfinishedRestore(acl)
-        ? { waiting: readAclVersion(reply.bytes.subarray(reply.pos, reply.end)) }
+        ? { temporaryAclVersion: readAclVersion(reply.bytes.subarray(reply.pos, reply.end)) }
         : 'there',
     }
   } catch (error) {
@@ -93,7 +93,7 @@ export async function reconcileSubtree(
     if (change.kind === 'count') raisedCounterPaths.add(change.parent)
     else appliedCounts[change.kind] += 1
   }
-  for (let attempt = 1; ; attempt++) {
+  for (let attemptNumber = 1; ; attemptNumber++) {
     const { difference } = await compareSubtree(client, subtree, modeAndCutoff)
     if (isSubtreeDiffEmpty(difference)) break
     try {
@@ -101,7 +101,7 @@ export async function reconcileSubtree(
       break
     } catch (error) {
       if (!(error instanceof ConcurrentZnodeChangeError)) throw error
-      if (attempt === maxAttempts)
+      if (attemptNumber === maxAttempts)
         throw new TooManyConflictsError(
           `${errorMessage(error)}, in each of ${maxAttempts} tries. Stop the client that writes there`,
           {

@@ -39,7 +39,7 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
     const { wanted } = await readBackedUpSubtree(ctx, action)
     const applyOptions = {
       hasCredentials: hasZookeeperUser(ctx.file.zookeeper),
-      hasContainers: supportsContainerZnodes(await findOldestZookeeperVersion(ctx)),
+      supportsContainers: supportsContainerZnodes(await findOldestZookeeperVersion(ctx)),
       signal,
       log,
       onProgress: createProgressReporter(log),
@@ -49,7 +49,7 @@ export const restoreSubtreeHandler: ActionHandler<'restore-subtree'> = {
       async client =>
         reconcileSubtree(client, wanted, toRestoreModeAndCutoff(action), {
           ...applyOptions,
-          fence: await readLockFenceZnode(client, token),
+          lockFence: await readLockFenceZnode(client, token),
         }),
       { signal },
     )

@@ -13,23 +13,23 @@ import { toRestoreModeAndCutoff } from './restore-subtree.ts'
 export const subtreeMatchesBackupCheck: GateCheck<'subtree-as-backup'> = async (check, ctx) => {
   const { wanted } = await readBackedUpSubtree(ctx, check)
   const { difference } = await withBatchClient(ctx, pipe => compareSubtree(pipe, wanted, toRestoreModeAndCutoff(check)))
-  const wantedText = `${check.into} as in the backup`
-  const saw = describeDiff(difference)
-  if (saw === undefined) {
-    const { unseen } = difference
-    const unreadableSuffix = unseen.length > 0 ? `; ${unseen.length} can't be seen with these credentials` : ''
-    return { well: true, saw: `${wanted.znodes.size} znodes compared${unreadableSuffix}`, wanted: wantedText }
+  const expectedText = `${check.into} as in the backup`
+  const differenceText = describeDiff(difference)
+  if (differenceText === undefined) {
+    const { unreadable } = difference
+    const unreadableSuffix = unreadable.length > 0 ? `; ${unreadable.length} can't be seen with these credentials` : ''
+    return { well: true, saw: `${wanted.znodes.size} znodes compared${unreadableSuffix}`, wanted: expectedText }
   }
-  const remedy = suggest`if a service writes there, stop it, then:  dcosctl run resume`
-  return { well: false, saw, wanted: wantedText, remedy }
+  const suggestion = suggest`if a service writes there, stop it, then:  dcosctl run resume`
+  return { well: false, saw: differenceText, wanted: expectedText, remedy: suggestion }
 }
 
-function describeDiff({ creates, sets, acls, removes, counters, stays }: SubtreeDiff): string | undefined {
+function describeDiff({ creates, sets, acls, removes, counters, kept }: SubtreeDiff): string | undefined {
   const formatGroup = (label: string, changes: readonly SubtreeDiffEntry[]) =>
     changes.length === 0
       ? []
       : [`${changes.length} ${label} (${formatShortList(changes.map(getDiffEntryPath).map(znodeKeyToPath))})`]
-  const newerZnodes = stays.later.map(path => ({ path }))
+  const newerZnodes = kept.later.map(path => ({ path }))
   const groupTexts = [
     ...formatGroup('missing', creates),
     ...formatGroup('with different data', sets),

@@ -24,12 +24,12 @@ const laterRunExitCode = 9
 export interface MasterDataSwapState {
   /** The description of the staged data (source, epoch and size); empty if staging is not complete. */
   readonly laid: string
-  readonly mark: boolean
+  readonly hasCommitMark: boolean
   /** True if this master has been prepared to commit since the last swap. */
   readonly isPrepared: boolean
   /** True if the guard unit is installed, which puts all old or all new data in place before the service starts. */
-  readonly guard: boolean
-  readonly active: boolean
+  readonly hasGuardUnit: boolean
+  readonly isServiceActive: boolean
 }
 
 /** Returns the variables that every swap script takes. */
@@ -40,15 +40,15 @@ async function getTargetVariables(
   runId: string,
 ): Promise<ScriptVariables> {
   const swapTarget = await resolveSwappedServiceAndFolders(ctx, node, dataKind)
-  const { root, unit, port, waits, folders, owner = '' } = swapTarget
-  const places = folders.map(folder => [folder.at, folder.name, folder.root ?? []].flat().join(' ')).join('\n')
+  const { root, unit, port, mustWait, folders, owner = '' } = swapTarget
+  const places = folders.map(folder => [folder.subpath, folder.name, folder.root ?? []].flat().join(' ')).join('\n')
   return {
     root,
     beside: getSwapDataFolder(dataKind, runId, swapTarget),
     folder: getSwapStateFolder(dataKind, runId),
     unit,
     port,
-    waits: waits ? 'yes' : 'no',
+    waits: mustWait ? 'yes' : 'no',
     places,
     moveScript: moveDataFoldersScript,
     runsAs: owner,
@@ -69,11 +69,11 @@ export async function runSwapScript(
 ): Promise<string> {
   const host = await ctx.hosts.host(node)
   const targetVariables = await getTargetVariables(ctx, node, dataKind, run)
-  const settle = withVariables(ensureAllOldOrNewDataScript, targetVariables)
+  const settleScript = withVariables(ensureAllOldOrNewDataScript, targetVariables)
   const { exit, stdout, stderr } = await host.run(script, {
     purpose: 'restoring its data',
     runAs: 'root',
-    variables: { ...targetVariables, base: dcosctlDataDirOnNode, token, run, settle, ...extraVariables },
+    variables: { ...targetVariables, base: dcosctlDataDirOnNode, token, run, settle: settleScript, ...extraVariables },
     timeoutMs,
   })
   if (exit === 0) return stdout
@@ -99,8 +99,8 @@ export async function runOnMastersAndCollectFailures(
   masters: readonly NodeName[],
   runOnMaster: (node: NodeName) => Promise<unknown>,
 ): Promise<readonly string[]> {
-  const results = await Promise.allSettled(masters.map(runOnMaster))
-  return results.flatMap((result, index) =>
+  const masterResults = await Promise.allSettled(masters.map(runOnMaster))
+  return masterResults.flatMap((result, index) =>
     result.status === 'rejected' ? [`${masters[index]}: ${errorMessage(result.reason)}`] : [],
   )
 }
@@ -140,10 +140,10 @@ function parseState(stdout: string): MasterDataSwapState {
   const valueByKey = new Map(stdout.split('\n').map(line => [line.replace(/=.*/, ''), line.replace(/^[^=]*=/, '')]))
   return {
     laid: valueByKey.get('laid') ?? '',
-    mark: valueByKey.get('mark') === 'yes',
+    hasCommitMark: valueByKey.get('mark') === 'yes',
     isPrepared: valueByKey.get('ready') === 'yes',
-    guard: valueByKey.get('guard') === 'yes',
-    active: valueByKey.get('active') === 'active',
+    hasGuardUnit: valueByKey.get('guard') === 'yes',
+    isServiceActive: valueByKey.get('active') === 'active',
   }
 }
 

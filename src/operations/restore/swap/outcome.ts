@@ -21,7 +21,7 @@ export function describeSwapOutcome(runState: RunState): string | undefined {
   if (duringBlock?.kind !== 'during' || !swap || !dataKind) return undefined
   if (blocks.get(duringBlock.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
   if (!isRestored(runState, duringBlock, swap.id)) return 'The old data is in use, unchanged.'
-  const { swap: swapPurpose } = getRunbookTraits(plan)
+  const { swapEffect: swapPurpose } = getRunbookTraits(plan)
   if (swapPurpose === 'restores-members')
     return [
       `The restored data is in use. Each member keeps the old data in ${basename(getSwapDataFolder(dataKind, run))}/old, in its dataDir and dataLogDir.`,
@@ -38,9 +38,9 @@ export function describeSwapOutcome(runState: RunState): string | undefined {
         ? ['members', `${basename(getSwapDataFolder(dataKind, run))}/old, in dataDir and dataLogDir`]
         : ['masters', oldDataFolder]
     const rebuiltNode = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
-    const copies = runState.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
+    const copyText = runState.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
     return [
-      `ZooKeeper on ${rebuiltNode} ${copies} from the other ${peersNoun}. The old data is in ${oldDataLocation} on ${rebuiltNode}.`,
+      `ZooKeeper on ${rebuiltNode} ${copyText} from the other ${peersNoun}. The old data is in ${oldDataLocation} on ${rebuiltNode}.`,
       'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
     ].join('\n')
   }
@@ -48,7 +48,7 @@ export function describeSwapOutcome(runState: RunState): string | undefined {
   const movesText =
     dataKind === 'etcd'
       ? `all that is in old to ${root}`
-      : folders.map(({ at, name }) => `old/${name} to ${root}/${at}`).join(', ')
+      : folders.map(({ subpath, name }) => `old/${name} to ${root}/${subpath}`).join(', ')
   return [
     `The restored data is in use. The old data is kept on each master, in ${oldDataFolder}.`,
     `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${movesText}. Then start ${unit} again.`,

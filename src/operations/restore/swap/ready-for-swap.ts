@@ -17,13 +17,13 @@ export const mastersReadyForDataSwapCheck: GateCheck<'ready-for-swap'> = async (
   { what, masters, version, room },
   ctx,
 ) => {
-  const [runningStepsVerdict, ...obstacles] = await Promise.all([
+  const [runningStepsVerdict, ...problemPerMaster] = await Promise.all([
     checkNoRunningSteps(ctx, listMasterNames(ctx), 'pass'),
     ...masters.map(node => findProblem(ctx, node, what, version, room)),
   ])
   if (runningStepsVerdict) return runningStepsVerdict
   const problems = masters.flatMap((node, index) =>
-    obstacles[index] === undefined ? [] : { node, message: `${node}: ${obstacles[index]}` },
+    problemPerMaster[index] === undefined ? [] : { node, message: `${node}: ${problemPerMaster[index]}` },
   )
   const wanted = `DC/OS ${version} and ${room} KiB free on each`
   if (problems.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }

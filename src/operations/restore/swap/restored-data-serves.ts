@@ -39,13 +39,13 @@ async function readRestoredEpoch(
   ctx: ClusterContext,
   node: string,
   dataKind: RestoredDataKind,
-  image: string,
+  imageId: string,
 ): Promise<string | undefined> {
   const host = await ctx.hosts.host(node)
   const { stdout } = await host.run(restoredEpochScript, {
     purpose: 'reading the restored epoch',
     runAs: 'root',
-    variables: { base: dcosctlDataDirOnNode, kind: dataKind, image },
+    variables: { base: dcosctlDataDirOnNode, kind: dataKind, image: imageId },
     timeoutMs: 15_000,
   })
   return stdout.trim().split('\n').at(-1) || undefined

@@ -64,11 +64,11 @@ export async function stageDataOnMasters(
     checksumLines.push(`${uploadResult.sha256}  ${file.path}`)
     totalBytes += uploadResult.bytes
   }
-  const stagedInfo = `image=${image} epoch=${epoch ?? 'none'} bytes=${totalBytes}`
+  const stagedDescription = `image=${image} epoch=${epoch ?? 'none'} bytes=${totalBytes}`
   await runOnEachMaster(masters, node =>
     runSwapScript(ctx, node, what, stepContext, verifyStagedDataScript, {
       checksums: checksumLines.join('\n'),
-      description: stagedInfo,
+      description: stagedDescription,
     }),
   )
   return totalBytes

@@ -14,22 +14,22 @@ import { formatSwapStartResult, getDefaultSwappedServiceAndFolders, getSwappedSe
 export const startServiceAfterSwapHandler: ActionHandler<'start-after-swap'> = {
   async probe({ what, masters }, ctx, { run }) {
     const swapStates = await readSwapStates(ctx, masters, what, run)
-    const isSettled = swapStates.every(({ active, guard }) => active && !guard)
-    return isSettled && new Set(swapStates.map(({ mark }) => mark)).size === 1 ? 'in-place' : 'absent'
+    const isSettled = swapStates.every(({ isServiceActive, hasGuardUnit }) => isServiceActive && !hasGuardUnit)
+    return isSettled && new Set(swapStates.map(({ hasCommitMark }) => hasCommitMark)).size === 1 ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
     const { what, masters } = action
-    const newOrOld = await chooseData(action, ctx, stepContext)
+    const dataToUse = await chooseData(action, ctx, stepContext)
     const mayLackQuorum = getDefaultSwappedServiceAndFolders(what).startsOnlyWithQuorum ? 'yes' : ''
     await runOnEachMaster(masters, async node => {
-      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, { want: newOrOld, mayLackQuorum })
+      await runSwapScript(ctx, node, what, stepContext, startServiceAfterSwapScript, { want: dataToUse, mayLackQuorum })
       await disarmRestartTimer(
         await ctx.hosts.host(node),
         getSwapRestartTimerName(getSwappedServiceUnitName(ctx, what, node), stepContext.run),
       )
     })
-    return formatSwapStartResult(getSwappedServiceUnitName(ctx, what, ...masters), masters, newOrOld)
+    return formatSwapStartResult(getSwappedServiceUnitName(ctx, what, ...masters), masters, dataToUse)
   },
 }
 
@@ -43,16 +43,16 @@ async function chooseData(
   ctx: ClusterContext,
   stepContext: StepContext,
 ): Promise<'new' | 'old'> {
-  const { mustEndFirst = [] } = stepContext
+  const { stepsToAwait = [] } = stepContext
   const results = await Promise.allSettled(masters.map(node => fenceAndReadSwapState(ctx, node, what, stepContext)))
-  const swapStates = results.flatMap(outcome => (outcome.status === 'fulfilled' ? [outcome.value] : []))
-  if (swapStates.some(({ mark }) => mark)) return 'new'
-  const failureMessages = results.flatMap((outcome, index) =>
-    outcome.status === 'rejected' ? [formatUnreachable(masters[index] ?? '', outcome.reason)] : [],
+  const swapStates = results.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []))
+  if (swapStates.some(({ hasCommitMark }) => hasCommitMark)) return 'new'
+  const failureMessages = results.flatMap((result, index) =>
+    result.status === 'rejected' ? [formatUnreachable(masters[index] ?? '', result.reason)] : [],
   )
   // If the swap has begun, two steps are unfinished: the swap step and this start step. Without a swap, no master has a
   // commit mark.
-  const hasSwapBegun = mustEndFirst.length > 1
+  const hasSwapBegun = stepsToAwait.length > 1
   // Commit marks are only written once every master is ready, so a master that isn't ready proves that there are none.
   if (failureMessages.length === 0 || !hasSwapBegun || swapStates.some(({ isPrepared }) => !isPrepared)) return 'old'
   throw new OperationError(
@@ -60,5 +60,5 @@ async function chooseData(
   )
 }
 
-const formatUnreachable = (node: NodeName, reason: unknown): string =>
-  `${node} can't be reached (${errorMessage(reason)})`
+const formatUnreachable = (node: NodeName, error: unknown): string =>
+  `${node} can't be reached (${errorMessage(error)})`

@@ -14,7 +14,7 @@ export const stopServiceForSwapHandler: ActionHandler<'stop-for-swap'> = {
   /** Once every master has its commit mark, there is nothing left to stop. */
   async probe({ what, masters }, ctx, { run }) {
     const swapStates = await readSwapStates(ctx, masters, what, run)
-    return swapStates.every(({ mark }) => mark) ? 'in-place' : 'absent'
+    return swapStates.every(({ hasCommitMark }) => hasCommitMark) ? 'in-place' : 'absent'
   },
 
   async perform({ what, masters, backAfter }, ctx, stepContext) {
@@ -33,7 +33,7 @@ export const stopServiceForSwapHandler: ActionHandler<'stop-for-swap'> = {
  * Returns the name of the timer that starts the unit again. There is one timer per node and run, whichever step arms
  * it.
  */
-export const getSwapRestartTimerName = (unit: string, run: string) => ({ run, part: `start-${unit}` })
+export const getSwapRestartTimerName = (unit: string, runId: string) => ({ run: runId, part: `start-${unit}` })
 
 /** Starts or resets the timer that starts the unit again. The unit checks its own data before it starts. */
 export async function armSwapRestartTimer(
@@ -41,11 +41,11 @@ export async function armSwapRestartTimer(
   node: NodeName,
   unit: string,
   { run }: Pick<StepContext, 'run'>,
-  seconds: number,
+  delaySeconds: number,
 ): Promise<void> {
   await armRestartTimer(await ctx.hosts.host(node), {
     ...getSwapRestartTimerName(unit, run),
     script: withVariables('systemctl start "$unit"', { unit }),
-    seconds,
+    delaySeconds,
   })
 }

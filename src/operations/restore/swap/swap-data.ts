@@ -29,14 +29,14 @@ const maxPreparedSeconds = 30
 export const swapDataHandler: ActionHandler<'swap-data'> = {
   async probe({ what, masters }, ctx, { run }) {
     const swapStates = await readSwapStates(ctx, masters, what, run)
-    return swapStates.every(({ mark }) => mark) ? 'in-place' : 'absent'
+    return swapStates.every(({ hasCommitMark }) => hasCommitMark) ? 'in-place' : 'absent'
   },
 
   async perform(action, ctx, stepContext) {
     const { what, masters } = action
     for (let attemptsLeft = maxAttempts; ; attemptsLeft--) {
       const swapStates = await readSwapStates(ctx, masters, what, stepContext.run)
-      const uncommittedNodes = masters.filter((_, index) => !swapStates[index]?.mark)
+      const uncommittedNodes = masters.filter((_, index) => !swapStates[index]?.hasCommitMark)
       if (uncommittedNodes.length === 0) return `the new data is in place on ${masters.join(', ')}`
       try {
         await swapAndPrepare(action, uncommittedNodes, swapStates, ctx, stepContext)

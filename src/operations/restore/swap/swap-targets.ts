@@ -19,26 +19,26 @@ export interface SwappedServiceAndFolders extends ServiceDataLocation {
   /** The service's port. Nothing may listen on it while the unit is stopped. */
   readonly port: number
   /** The folders or files to swap: each one's path below the root (or its own root), and its name in `new/` and `old/`. */
-  readonly folders: readonly { readonly at: string; readonly name: string; readonly root?: string }[]
+  readonly folders: readonly { readonly subpath: string; readonly name: string; readonly root?: string }[]
   /**
    * True if a prepared master must wait for the operator when it can't know which data the others use. Old and new
    * replicated logs must never mix, and an etcd with old data would confirm writes that are then lost. In ZooKeeper the new data wins, because it has the highest epoch (apache/zookeeper
    * FastLeaderElection, totalOrderPredicate).
    */
-  readonly waits: boolean
+  readonly mustWait: boolean
   /** Set if `systemctl start` ends only once the service has a quorum, which the old data may never give it. */
   readonly startsOnlyWithQuorum?: true
 }
 
 function zookeeperTarget(serverSettings: ZookeeperServerSettings): SwappedServiceAndFolders {
-  const { root, logRoot, dataDir, dataLogDir } = serverSettings
-  const snapshots = { at: relative(root, `${dataDir}/version-2`), name: 'snapshot' }
+  const { root, logDataFolder, dataDir, dataLogDir } = serverSettings
+  const snapshots = { subpath: relative(root, `${dataDir}/version-2`), name: 'snapshot' }
   const logFolder = {
-    at: relative(logRoot, `${dataLogDir}/version-2`),
+    subpath: relative(logDataFolder, `${dataLogDir}/version-2`),
     name: 'transactions',
-    ...(logRoot !== root && { root: logRoot }),
+    ...(logDataFolder !== root && { root: logDataFolder }),
   }
-  return { ...serverSettings, folders: dataLogDir === dataDir ? [snapshots] : [snapshots, logFolder], waits: false }
+  return { ...serverSettings, folders: dataLogDir === dataDir ? [snapshots] : [snapshots, logFolder], mustWait: false }
 }
 
 const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders } = {
@@ -47,16 +47,16 @@ const swapTargets: { readonly [R in RestoredDataKind]: SwappedServiceAndFolders 
     ...defaultMesosMasterDataLocation,
     port: 5050,
     folders: [
-      { at: 'replicated_log', name: 'replicated_log' },
-      { at: 'overlay_replicated_log', name: 'overlay_replicated_log' },
+      { subpath: 'replicated_log', name: 'replicated_log' },
+      { subpath: 'overlay_replicated_log', name: 'overlay_replicated_log' },
     ],
-    waits: true,
+    mustWait: true,
   },
   etcd: {
     ...etcdDataLocation,
     port: 2379,
-    folders: ['default.etcd', 'initial-nodes', 'initial-state'].map(name => ({ at: name, name })),
-    waits: true,
+    folders: ['default.etcd', 'initial-nodes', 'initial-state'].map(name => ({ subpath: name, name })),
+    mustWait: true,
     startsOnlyWithQuorum: true,
   },
 }

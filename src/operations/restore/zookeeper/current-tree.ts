@@ -26,10 +26,10 @@ export async function readCurrentMemberZnodeTrees(ctx: ClusterContext): Promise<
     compared,
   )
   // Fall back to one member: its files may fit into memory when those of all members don't.
-  const fallsBackToOne = compared.ofFiles.trees.length === 0 && bestMember !== undefined && otherMembers.length > 0
-  const { trees } = fallsBackToOne ? await compareMemberTrees(ctx, [bestMember]) : compared.ofFiles
+  const readsOneMember = compared.fromFiles.trees.length === 0 && bestMember !== undefined && otherMembers.length > 0
+  const { trees } = readsOneMember ? await compareMemberTrees(ctx, [bestMember]) : compared.fromFiles
   const members = memberNames.filter(name => !trees.some(({ members }) => members.includes(name)))
-  const reason = [...compared.ofFiles.notCompared, ...compared.notCompared].find(({ name }) => members.includes(name))
+  const reason = [...compared.fromFiles.notCompared, ...compared.notCompared].find(({ name }) => members.includes(name))
   return {
     trees,
     disagreement: hasDivergedMembers(compared) ? formatDisagreement(compared) : undefined,

@@ -52,7 +52,7 @@ async function createDcosRestoreTarget(
     // Restore containers if the servers support them, but never TTL znodes: those need a setting that DC/OS never
     // enables.
     marks: liveVersion => (supportsContainerZnodes(liveVersion ?? serverVersion) ? 'containers' : 'none'),
-    notes: [
+    impactNotes: [
       stopNote(
         'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks that are older than the backup keep running; their schedulers end newer ones.',
       ),
@@ -75,8 +75,8 @@ async function checkSpaceAndGetVersion(ctx: ClusterContext, node: NodeName, requ
       `${node} runs no version of DC/OS: an upgrade was cut off there.`,
       suggest`see:  dcosctl check one-version`,
     )
-  const check = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room: requiredKib } as const
-  const { well, saw } = await mastersReadyForDataSwapCheck(check, ctx, AbortSignal.timeout(60_000))
+  const spaceCheck = { ask: 'ready-for-swap', what: 'zookeeper', masters: [node], version, room: requiredKib } as const
+  const { well, saw } = await mastersReadyForDataSwapCheck(spaceCheck, ctx, AbortSignal.timeout(60_000))
   if (well) return version
   const { root } = zookeeperDataLocation
   throw refusedError(

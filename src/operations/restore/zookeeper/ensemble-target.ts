@@ -89,7 +89,7 @@ async function createEnsembleRestoreTarget(
   const supportedZnodeKinds = inspectedHosts.every(supportsTtl) ? 'containers-and-ttl' : 'containers'
   return {
     marks: () => (keepsContainers ? supportedZnodeKinds : 'none'),
-    notes: omitFalse<Note>(
+    impactNotes: omitFalse<Note>(
       stopNote(
         'All clients lose their sessions. Those that remember what they read, such as Solr, should be stopped before, and started again afterwards.',
       ),

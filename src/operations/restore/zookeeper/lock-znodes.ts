@@ -26,7 +26,7 @@ export async function buildLockZnodesForRestoredData(
   const { format, cluster, runbook, who, since, token } = diskLock.node
   const lockRecord: LockRecord = { format, cluster, run, runbook, who, since, state: 'running', token }
   return [
-    { path: lockZnodePaths.root, data: Buffer.alloc(0), children: 3 },
+    { path: lockZnodePaths.rootPath, data: Buffer.alloc(0), children: 3 },
     { path: lockZnodePaths.token, data: encodeFencingTokenCounter(token), children: 0 },
     { path: lockZnodePaths.claim, data: encodeLockRecord(lockRecord), children: 0 },
     { path: lockZnodePaths.reading, data: Buffer.alloc(0), children: 0 },

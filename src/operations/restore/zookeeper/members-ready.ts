@@ -22,15 +22,15 @@ export const membersReadyForRestoreCheck: GateCheck<'members-ready'> = async (
   { members, room, listsMayDiffer = false },
   ctx,
 ) => {
-  const results = await Promise.all(
+  const problems = await Promise.all(
     members.map(node => findObstacle(ctx, node, room, listsMayDiffer).catch(errorMessage)),
   )
-  const obstacles = members.flatMap((node, i) => (results[i] ? { node, message: `${node}: ${results[i]}` } : []))
-  const wanted = `a way to stop and start ZooKeeper${room > 0 ? `, and ${room} KiB free on each` : ''}`
+  const obstacles = members.flatMap((node, i) => (problems[i] ? { node, message: `${node}: ${problems[i]}` } : []))
+  const requirementText = `a way to stop and start ZooKeeper${room > 0 ? `, and ${room} KiB free on each` : ''}`
   return {
     well: obstacles.length === 0,
     saw: formatNodeProblems(obstacles) || `${members.length} of ${members.length} members`,
-    wanted,
+    wanted: requirementText,
   }
 }
 
@@ -46,22 +46,22 @@ async function findObstacle(
   if (unit === undefined && /zkServer\.sh\b.* (re)?start( |$)| -daemon\b/.test(start ?? ''))
     return 'its `start` in the cluster file must stay in the foreground: use start-foreground, and no -daemon'
   const host = await ctx.hosts.host(node)
-  const scriptPasses = async (script: string, argument = '') =>
+  const scriptPasses = async (script: string, scriptArgument = '') =>
     (
       await host.run(script, {
         purpose: 'checking it for a restore',
         runAs: 'root',
-        args: [argument],
+        args: [scriptArgument],
         timeoutMs: 15_000,
       })
     ).exit === 0
-  const [inspection, { disks, badFolder }] = await Promise.all([
+  const [hostInspection, { disks, badFolder }] = await Promise.all([
     inspectMemberHost(ctx, node),
     measureMemberDiskAndClock(host, member),
   ])
-  const { process, privatePath } = inspection
+  const { process, privatePath } = hostInspection
   const { members = [] } = ctx.file
-  const settingsDifference = listsMayDiffer ? undefined : describeSettingsDifference(inspection, members)
+  const settingsDifference = listsMayDiffer ? undefined : describeSettingsDifference(hostInspection, members)
   if (settingsDifference !== undefined) return `${settingsDifference}, so undo that edit or renew the cluster file`
   if (privatePath !== undefined) return describePrivatePath(privatePath)
   if (badFolder !== undefined) return badFolder

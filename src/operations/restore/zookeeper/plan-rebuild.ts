@@ -37,16 +37,16 @@ import { getRestoreStrategyForClusterKind } from './strategy.ts'
 export async function planZookeeperRebuild(
   ctx: ClusterContext,
   node: NodeName,
-  accepted: RestoreOptions['accepted'],
+  acceptedRisks: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
   const memberStatuses = await waitForMembersInSync(ctx)
   assertQuorumWithout(ctx, node)
-  const acceptsUnhealthyPeer = isAccepted(accepted, unhealthyMasterAcceptFlagValue)
+  const acceptsUnhealthyPeer = isAccepted(acceptedRisks, unhealthyMasterAcceptFlagValue)
   const sourceNodes = findRebuildSources(ctx, node, memberStatuses, acceptsUnhealthyPeer)
   const disagreementText = await describeDifference(ctx, node, sourceNodes)
-  const leader = memberStatuses.find(({ state }) => state === 'leads')?.name
-  const requiredFreeKib = await estimateRequiredKib(ctx, leader)
-  const timeouts = getGateTimeouts(ctx.file)
+  const leaderName = memberStatuses.find(({ state }) => state === 'leads')?.name
+  const requiredFreeKib = await estimateRequiredKib(ctx, leaderName)
+  const gateTimeouts = getGateTimeouts(ctx.file)
   const memberNoun = getMasterOrMemberNoun(ctx)
   const strategy = getRestoreStrategyForClusterKind(ctx)
   return strategy.planRebuild(ctx, {
@@ -54,17 +54,17 @@ export async function planZookeeperRebuild(
     node,
     sourceNodes,
     minKib: requiredFreeKib,
-    accepted,
-    timeouts,
+    accepted: acceptedRisks,
+    timeouts: gateTimeouts,
     notes: omitFalse<Note>(
       changeNote(
         `ZooKeeper on ${node} starts with no data and copies everything from the other ${memberNoun}s. No backup is needed${disagreementText ? '' : ', and nothing is lost'}.`,
       ),
       disagreementText !== undefined && lossNote(`Now ${disagreementText}. What only ${node} has is lost.`),
       stopNote(
-        `ZooKeeper keeps running on ${sourceNodes.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${memberNoun} may go down.`,
+        `ZooKeeper keeps running on ${sourceNodes.join(' and ')}.${leaderName === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${memberNoun} may go down.`,
       ),
-      `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(timeouts.master.within)}.`,
+      `If dcosctl dies before the switch, ${node} starts again with its old data after ${formatDuration(gateTimeouts.master.within)}.`,
       ...strategy.describeRestart(ctx, node),
       wayBackNote(
         `The old data is kept on ${node}, in ${getZookeeperServerSettings(ctx, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
@@ -93,8 +93,8 @@ async function describeDifference(
       `ZooKeeper on ${node} can't be rebuilt while the others disagree: ${formatDisagreement(peerMismatch)}.`,
       suggestDisagreementFix(peerMismatch, peerMismatch.leader),
     )
-  const comparison = await compareMemberCountsAndDigests(ctx, [...peers, node].toSorted(compareNamesNaturally))
-  return hasDivergedMembers(comparison) ? formatDisagreement(comparison) : undefined
+  const dataComparison = await compareMemberCountsAndDigests(ctx, [...peers, node].toSorted(compareNamesNaturally))
+  return hasDivergedMembers(dataComparison) ? formatDisagreement(dataComparison) : undefined
 }
 
 /** Seconds that a follower has to catch up before it counts as behind. */
@@ -104,7 +104,7 @@ const waitForMembersInSync = (ctx: ClusterContext): Promise<readonly ZookeeperMe
   pollUntil(
     catchUpTimeoutSeconds,
     () => fetchZookeeperMembers(ctx, listMasterNames(ctx)),
-    members => members.every(({ state }) => state !== 'behind'),
+    memberStatuses => memberStatuses.every(({ state }) => state !== 'behind'),
   )
 
 /** The size of a new transaction log, which takes 64 MiB from the start (apache/zookeeper FilePadding.java). */
@@ -133,31 +133,31 @@ export const unhealthyMasterAcceptFlagValue = 'unhealthy-master'
 export function findRebuildSources(
   ctx: Pick<ClusterContext, 'file' | 'setupAtLogin'>,
   node: NodeName,
-  members: readonly ZookeeperMemberStatus[],
+  memberStatuses: readonly ZookeeperMemberStatus[],
   acceptsUnhealthyPeer: boolean,
 ): readonly NodeName[] {
-  const noun = getMasterOrMemberNoun(ctx)
+  const memberNoun = getMasterOrMemberNoun(ctx)
   const voters = listZookeeperVoters(ctx)
   const logsSuggestion = suggest`see why it is down:  ${buildZookeeperLogsCommand(ctx)}`
-  const reason = findQuorumProblemWithout(node, members)
-  const peers = members.filter(({ name }) => name !== node)
+  const reason = findQuorumProblemWithout(node, memberStatuses)
+  const peers = memberStatuses.filter(({ name }) => name !== node)
   const healthyPeers = peers.filter(({ state }) => state === 'leads' || state === 'in-sync').map(({ name }) => name)
   if (reason === undefined) return healthyPeers
-  const isNodeDown = members.some(({ name, state }) => name === node && state === 'out')
+  const isNodeDown = memberStatuses.some(({ name, state }) => name === node && state === 'out')
   if (!isNodeDown) throw serverNeededError(node, peers, reason, logsSuggestion)
   const hasLeader = peers.some(({ state }) => state === 'leads')
   const servingPeers = peers.filter(({ state }) => state !== 'out').map(({ name }) => name)
   if (!hasLeader || !containsQuorum(voters, servingPeers))
     throw refusedError(
-      `ZooKeeper on ${node} can't be rebuilt, because the other ${noun}s have no quorum: ${reason}.`,
-      prefixSuggestion(`start ZooKeeper on another ${noun} first; `, logsSuggestion),
-      suggest`if its data is lost there, too, restore a backup on all ${noun}s:  ${fullZookeeperRestoreCommand}`,
+      `ZooKeeper on ${node} can't be rebuilt, because the other ${memberNoun}s have no quorum: ${reason}.`,
+      prefixSuggestion(`start ZooKeeper on another ${memberNoun} first; `, logsSuggestion),
+      suggest`if its data is lost there, too, restore a backup on all ${memberNoun}s:  ${fullZookeeperRestoreCommand}`,
     )
   if (servingPeers.length > healthyPeers.length)
     throw refusedError(`ZooKeeper on ${node} can't be rebuilt yet: ${reason}.`, 'wait until it has, then try again')
   if (acceptsUnhealthyPeer) return healthyPeers
   throw refusedError(
-    `ZooKeeper is unhealthy on another ${noun}, too: ${reason}.`,
+    `ZooKeeper is unhealthy on another ${memberNoun}, too: ${reason}.`,
     prefixSuggestion('start it there first; ', logsSuggestion),
     suggest`or rebuild ${node} all the same:  --accept ${unhealthyMasterAcceptFlagValue} --reason '…'`,
   ).withMissingFlags(toAcceptFlag(unhealthyMasterAcceptFlagValue))

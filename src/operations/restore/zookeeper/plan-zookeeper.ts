@@ -36,15 +36,15 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
   const target = await getRestoreStrategyForClusterKind(ctx).createTarget(ctx, backup, object.content, options.identity)
   const { plain } = await openBackupObjectPinnedByDigest(ctx, source)
   const backupFiles = await openZookeeperArchive(plain)
-  const point = await readRestorePointFromLogs(backupFiles, options.at, object.content)
-  const verifiedState = await readExactBackupState(backupFiles, point, source)
+  const restorePoint = await readRestorePointFromLogs(backupFiles, options.at, object.content)
+  const verifiedState = await readExactBackupState(backupFiles, restorePoint, source)
   const masters = listMasterNames(ctx)
   const { trees, ...memberFacts } = await readCurrentMemberZnodeTrees(ctx)
-  const { leftOut, kib: minKib } = await measureRestoreSnapshot(verifiedState.state)
-  const marks = target.marks(trees[0]?.serverVersion)
-  const changes = await mapParallel(trees, 1, async ({ members, state }) => ({
+  const { znodeCounts, maxSnapshotKib: minKib } = await measureRestoreSnapshot(verifiedState.state)
+  const supportedZnodeKinds = target.marks(trees[0]?.serverVersion)
+  const changesPerGroup = await mapParallel(trees, 1, async ({ members, dataTree }) => ({
     members,
-    differences: await countTreeRestoreChanges(verifiedState.state, state),
+    treeChanges: await countTreeRestoreChanges(verifiedState.state, dataTree),
   }))
   const sessionByPath = new Map<string, bigint>()
   const addEphemeral = (path: string, sessionId: bigint) => {
@@ -53,43 +53,43 @@ export const planZookeeperRestore: RestorePlanner = async (ctx, backup, options)
   const backupAppZnodes = await collectApplicationZnodes(verifiedState.state)
   const liveTrees =
     trees.length > 0
-      ? await mapParallel(trees, 1, ({ state }) => collectApplicationZnodes(state, addEphemeral))
+      ? await mapParallel(trees, 1, ({ dataTree }) => collectApplicationZnodes(dataTree, addEphemeral))
       : await readLiveInstallations(ctx, backupAppZnodes)
   const appAssessment = assessApplications(
     { backup: backupAppZnodes, liveTrees, root: '/', mode: 'whole' },
     await loadApplicationOptions(ctx, backup.started, options.forApplications),
     options.acceptedRisks ?? [],
   )
-  const edits = (await target.editTree?.(verifiedState.state, appAssessment.edits)) ?? appAssessment.edits
-  const timeouts = getGateTimeouts(ctx.file)
+  const znodeEdits = (await target.editTree?.(verifiedState.state, appAssessment.edits)) ?? appAssessment.edits
+  const gateTimeouts = getGateTimeouts(ctx.file)
   const plan = target.runbook({
     cluster: ctx.file.cluster,
     masters,
     minKib,
     accepted: [...options.accepted, ...appAssessment.accepted],
     stoppedApps: appAssessment.stoppedApps,
-    timeouts,
-    sample: await pickZnodeSample(verifiedState.state, new Set(edits?.leaveOut)),
+    timeouts: gateTimeouts,
+    sample: await pickZnodeSample(verifiedState.state, new Set(znodeEdits?.leaveOut)),
     action: {
       do: 'lay-zookeeper-image',
       masters,
       source,
-      at: formatHex(point.zxid),
-      fuzzEnd: point.fuzzEnd === undefined ? null : formatHex(point.fuzzEnd),
-      marks,
+      at: formatHex(restorePoint.zxid),
+      fuzzEnd: restorePoint.fuzzEnd === undefined ? null : formatHex(restorePoint.fuzzEnd),
+      marks: supportedZnodeKinds,
       room: minKib,
-      ...(edits && { edits }),
+      ...(znodeEdits && { edits: znodeEdits }),
     },
     notes: previewZookeeperRestore({
-      point,
-      leftOut,
-      marks,
-      node: getMasterOrMemberNoun(ctx),
-      sessions: formatSessions(sessionByPath),
-      consequences: target.notes,
-      changes,
+      point: restorePoint,
+      leftOut: znodeCounts,
+      supportedZnodeKinds,
+      noun: getMasterOrMemberNoun(ctx),
+      sessionsText: formatSessions(sessionByPath),
+      impactNotes: target.impactNotes,
+      changes: changesPerGroup,
       ...memberFacts,
-      backAfterSeconds: timeouts.master.within,
+      autoRestartSeconds: gateTimeouts.master.within,
     }),
   })
   return addApplicationNotes(plan, appAssessment)

@@ -20,20 +20,20 @@ export interface UnreadableMembers {
 export interface ZookeeperRestorePreviewInput {
   readonly point: RestorePoint
   readonly leftOut: RestoreSnapshotZnodeCounts
-  readonly marks: SupportedZnodeKinds
+  readonly supportedZnodeKinds: SupportedZnodeKinds
   /** The changes for each group of members with the same data. */
-  readonly changes: readonly { readonly members: readonly string[]; readonly differences: TreeRestoreChanges }[]
+  readonly changes: readonly { readonly members: readonly string[]; readonly treeChanges: TreeRestoreChanges }[]
   readonly disagreement: string | undefined
   readonly unread: UnreadableMembers | undefined
-  readonly node: 'master' | 'member'
+  readonly noun: 'master' | 'member'
   /** The live sessions with ephemeral znodes, if there are any. */
-  readonly sessions?: string
-  readonly consequences: readonly Note[]
-  readonly backAfterSeconds: number
+  readonly sessionsText?: string
+  readonly impactNotes: readonly Note[]
+  readonly autoRestartSeconds: number
 }
 
 export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInput): readonly Note[] {
-  const { leftOut, changes, disagreement, unread, node, consequences, backAfterSeconds: restartSeconds } = previewInput
+  const { leftOut, changes, disagreement, unread, noun, impactNotes, autoRestartSeconds: restartSeconds } = previewInput
   const { zxid, time } = previewInput.point
   const ageText =
     time === undefined ? '' : `, ${formatRoughDuration(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
@@ -43,27 +43,27 @@ export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInp
       `This restores the state at ${formatHex(zxid)}${timeText}${ageText}. Everything written to ZooKeeper since then is lost.`,
     ),
     changeNote(
-      `Restored: ${leftOut.kept} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.ephemerals} ephemeral znodes, because their sessions are gone.`,
+      `Restored: ${leftOut.keptZnodeCount} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.droppedEphemeralCount} ephemeral znodes, because their sessions are gone.`,
     ),
-    disagreement !== undefined && `The ${node}s disagree now: ${disagreement}.`,
-    ...changes.flatMap(({ members, differences }) =>
+    disagreement !== undefined && `The ${noun}s disagree now: ${disagreement}.`,
+    ...changes.flatMap(({ members, treeChanges }) =>
       describeChanges(
-        differences,
+        treeChanges,
         changes.length > 1 || unread || disagreement ? ` on ${formatFullList(members)}` : '',
       ),
     ),
     ...describeLostZnodeTypes(previewInput),
     stopNote(
-      `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${formatDuration(restartSeconds)}.`,
+      `ZooKeeper is stopped on all ${noun}s for a short time. If dcosctl dies meanwhile, each ${noun} starts it again after ${formatDuration(restartSeconds)}.`,
     ),
-    ...consequences,
-    Boolean(previewInput.sessions) && `Sessions with ephemeral znodes now: ${previewInput.sessions}.`,
+    ...impactNotes,
+    Boolean(previewInput.sessionsText) && `Sessions with ephemeral znodes now: ${previewInput.sessionsText}.`,
     unread !== undefined &&
       (changes.length === 0
         ? `ZooKeeper can't be read now (${unread.reason}), so the differences are unknown.`
         : `What changes on ${formatFullList(unread.members)} is unknown (${unread.reason}).`),
     wayBackNote(
-      `The old data is kept on each ${node} in .dcosctl-restore-RUN/old, next to the new data. Delete it when you no longer need it.`,
+      `The old data is kept on each ${noun} in .dcosctl-restore-RUN/old, next to the new data. Delete it when you no longer need it.`,
     ),
   )
 }
@@ -72,33 +72,33 @@ export function previewZookeeperRestore(previewInput: ZookeeperRestorePreviewInp
  * Describes what the restore changes.
  * @param locationText names the members; empty if all have the same data
  */
-function describeChanges({ created, set, deleted }: TreeRestoreChanges, locationText: string): readonly Note[] {
-  if (created.count + set.count + deleted.count === 0)
+function describeChanges({ created, modified, deleted }: TreeRestoreChanges, locationText: string): readonly Note[] {
+  if (created.count + modified.count + deleted.count === 0)
     return [
       locationText
         ? changeNote(`Compared with now${locationText}: the data and ACLs are the same.`)
         : changeNote('The data and ACLs are the same as now: nothing would change.'),
     ]
-  const toNote = set.count + deleted.count > 0 ? lossNote : changeNote
+  const createNote = modified.count + deleted.count > 0 ? lossNote : changeNote
   return [
-    toNote(
-      `Compared with now${locationText}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(set, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
+    createNote(
+      `Compared with now${locationText}: ${formatCountedPaths(created, 'created')}; ${formatCountedPaths(modified, 'changed')}; ${formatCountedPaths(deleted, 'deleted')}.`,
     ),
   ]
 }
 
-const formatCountedPaths = ({ count, examples }: PathCountWithExamples, verb: string): string => {
-  if (count === 0) return `none ${verb}`
-  return `${count} ${verb} (${formatShortList(examples)}${count > examples.length ? ', …' : ''})`
+const formatCountedPaths = ({ count, examples }: PathCountWithExamples, changeVerb: string): string => {
+  if (count === 0) return `none ${changeVerb}`
+  return `${count} ${changeVerb} (${formatShortList(examples)}${count > examples.length ? ', …' : ''})`
 }
 
 function describeLostZnodeTypes({
-  leftOut: { containers, ttl },
-  marks,
+  leftOut: { containerCount, ttlZnodeCount },
+  supportedZnodeKinds,
 }: ZookeeperRestorePreviewInput): readonly string[] {
   const lostTypes = omitFalse(
-    containers > 0 && marks === 'none' && `${containers} containers`,
-    ttl > 0 && marks !== 'containers-and-ttl' && `${ttl} TTL znodes`,
+    containerCount > 0 && supportedZnodeKinds === 'none' && `${containerCount} containers`,
+    ttlZnodeCount > 0 && supportedZnodeKinds !== 'containers-and-ttl' && `${ttlZnodeCount} TTL znodes`,
   )
   return lostTypes.length === 0
     ? []
@@ -113,28 +113,28 @@ interface PathCountWithExamples {
 
 interface TreeRestoreChanges {
   readonly created: PathCountWithExamples
-  readonly set: PathCountWithExamples
+  readonly modified: PathCountWithExamples
   readonly deleted: PathCountWithExamples
 }
 
 const emptyCount = (): PathCountWithExamples => ({ count: 0, examples: [] })
 const maxExamplePaths = 3
 
-function add(tally: PathCountWithExamples, path: string): void {
-  tally.count++
-  if (tally.examples.length < maxExamplePaths) tally.examples.push(path)
+function add(pathTally: PathCountWithExamples, path: string): void {
+  pathTally.count++
+  if (pathTally.examples.length < maxExamplePaths) pathTally.examples.push(path)
 }
 
 const isRestored = (znodeKey: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(znodeKey)
 
 export async function countTreeRestoreChanges(backupTree: DataTree, liveTree: DataTree): Promise<TreeRestoreChanges> {
-  const changes = { created: emptyCount(), set: emptyCount(), deleted: emptyCount() }
+  const changes = { created: emptyCount(), modified: emptyCount(), deleted: emptyCount() }
   // Pass the backup as the second tree: that one is read in fewer passes, and the store may be remote.
   for await (const { path, change, before, after } of diffDataTrees(liveTree, backupTree, isRestored)) {
     const existsNow = before?.isEphemeral === false
     const existsInBackup = after?.isEphemeral === false
     if (existsNow && existsInBackup) {
-      if (change !== 'stat') add(changes.set, path)
+      if (change !== 'stat') add(changes.modified, path)
     } else if (existsNow || existsInBackup) {
       add(existsInBackup ? changes.created : changes.deleted, path)
     }

@@ -47,21 +47,21 @@ export function chooseRestorePointInTimeline(
 ): RestorePoint {
   const end = BigInt(exactAt)
   const fuzzEndZxid = BigInt(fuzzEnd)
-  if (requestedPoint === undefined) return { zxid: end, time: moments.lastTime, fuzzEnd: fuzzEndZxid }
+  if (requestedPoint === undefined) return { zxid: end, time: moments.lastTimeMs, fuzzEnd: fuzzEndZxid }
   const zxid = 'zxid' in requestedPoint ? moments.targetPoint.zxid : findZxidAtTime(requestedPoint.time, moments)
   const wantedZxid = 'zxid' in requestedPoint ? requestedPoint.zxid : zxid
-  if (zxid < moments.earliest || wantedZxid > end)
+  if (zxid < moments.earliestZxid || wantedZxid > end)
     throw refusedError(`${formatRequestedPoint(requestedPoint)} is not in this backup: ${describeRange(end, moments)}.`)
   const isZxidTarget = 'zxid' in requestedPoint
   return {
     zxid,
-    time: isZxidTarget ? moments.targetPoint.time : requestedPoint.time.getTime(),
+    time: isZxidTarget ? moments.targetPoint.timeMs : requestedPoint.time.getTime(),
     fuzzEnd: zxid >= fuzzEndZxid ? fuzzEndZxid : undefined,
   }
 }
 
-function findZxidAtTime(time: Date, { candidates: [strictZxid, looseZxid], lastTime }: TransactionTimeline): bigint {
-  if (lastTime !== undefined && time.getTime() > lastTime + 3_600_000)
+function findZxidAtTime(time: Date, { candidates: [strictZxid, looseZxid], lastTimeMs }: TransactionTimeline): bigint {
+  if (lastTimeMs !== undefined && time.getTime() > lastTimeMs + 3_600_000)
     throw refusedError(`${time.toISOString()} is more than an hour after the last change in the backup.`)
   if (strictZxid === looseZxid) return strictZxid
   throw refusedError(
@@ -74,8 +74,8 @@ function findZxidAtTime(time: Date, { candidates: [strictZxid, looseZxid], lastT
 const formatRequestedPoint = (point: NonNullable<RestoreOptions['at']>): string =>
   'zxid' in point ? formatHex(point.zxid) : point.time.toISOString()
 
-function describeRange(endZxid: bigint, { earliest, earliestTime, lastTime }: TransactionTimeline): string {
+function describeRange(endZxid: bigint, { earliestZxid, earliestTimeMs, lastTimeMs }: TransactionTimeline): string {
   const formatPoint = (zxid: bigint, timeMs: number | undefined) =>
     `${formatHex(zxid)}${timeMs === undefined ? '' : ` (${new Date(timeMs).toISOString()})`}`
-  return `its states go from ${formatPoint(earliest, earliestTime)} to ${formatPoint(endZxid, lastTime)}`
+  return `its states go from ${formatPoint(earliestZxid, earliestTimeMs)} to ${formatPoint(endZxid, lastTimeMs)}`
 }

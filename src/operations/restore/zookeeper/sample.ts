@@ -12,16 +12,16 @@ export async function pickZnodeSample(
   tree: DataTree,
   excludedPaths: ReadonlySet<string> = new Set(),
 ): Promise<readonly { readonly path: string; readonly czxid: string }[]> {
-  const stride = Math.max(1, Math.floor(tree.totals.znodes / maxSampleSize))
+  const sampleInterval = Math.max(1, Math.floor(tree.totals.znodes / maxSampleSize))
   const sampledZnodes: { readonly path: string; readonly czxid: string }[] = []
   let eligibleCount = 0
-  for await (const batch of tree.parentsFirst()) {
-    for (const [znodeKey, { ephemeralOwner, czxid }] of batch) {
+  for await (const znodeBatch of tree.parentsFirst()) {
+    for (const [znodeKey, { ephemeralOwner, czxid }] of znodeBatch) {
       const isEligible =
         getClientVisibleOwner(ephemeralOwner, tree.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(znodeKey)
       // Skip paths that aren't printable ASCII: a client can't request them as they are written.
       if (!isEligible || isAtOrBelowAny(znodeKey, excludedPaths) || !/^[\x20-\x7e]+$/.test(znodeKey)) continue
-      if (eligibleCount++ % stride === 0 && sampledZnodes.length < maxSampleSize)
+      if (eligibleCount++ % sampleInterval === 0 && sampledZnodes.length < maxSampleSize)
         sampledZnodes.push({ path: znodeKeyToPath(znodeKey), czxid: formatHex(czxid) })
     }
   }

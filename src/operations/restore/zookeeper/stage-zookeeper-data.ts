@@ -75,10 +75,10 @@ export async function stageZookeeperTree(
     epoch,
     addedZnodes,
     now: Date.now(),
-    marks,
-    leaveOut: [...leaveOut, ...(edits?.leaveOut ?? [])].map(pathToByteString),
+    supportedKinds: marks,
+    excludedPaths: [...leaveOut, ...(edits?.leaveOut ?? [])].map(pathToByteString),
     dataByPath: toEditedZnodeData(edits),
-    ...(config && { config: Buffer.from(config.join('\n')) }),
+    ...(config && { zkConfigData: Buffer.from(config.join('\n')) }),
   })
   const bytes = await stageDataOnMasters(ctx, { what: 'zookeeper', masters, image, room, epoch }, files, stepContext)
   return `${formatBytes(bytes)} on ${masters.join(', ')}: the state at ${formatHex(zxid)}, as epoch ${epoch}`

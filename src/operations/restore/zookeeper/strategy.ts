@@ -16,7 +16,7 @@ const createConnectionStringStrategy = (clusterName: string): ClusterKindRestore
   return {
     exampleScope: 'path:/',
     hasIdentityInTree: false,
-    planners: {
+    plannerOverrides: {
       path: planPathRestoreBelowChroot,
       zookeeper: planRestoreIntoEmptyEnsemble,
     },

@@ -18,9 +18,9 @@ export interface RestoreNotesAndPlanBuilder {
    * Returns which special znode types (containers, TTL) the servers support.
    * @param liveVersion the servers' version, if one is serving
    */
-  marks(liveVersion: string | undefined): SupportedZnodeKinds
+  marks(liveServerVersion: string | undefined): SupportedZnodeKinds
   /** Notes on how the restore affects the cluster and its clients. */
-  readonly notes: readonly Note[]
+  readonly impactNotes: readonly Note[]
   /** Adds the edits that the cluster itself needs in the restored tree. */
   editTree?(tree: DataTree, edits: ZnodeEdits | undefined): Promise<ZnodeEdits | undefined>
   runbook(options: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan
@@ -32,7 +32,7 @@ export interface ClusterKindRestoreStrategy {
   /** True if the cluster's id is a znode, which a whole restore replaces. */
   readonly hasIdentityInTree: boolean
   /** The planners that replace the usual ones. */
-  readonly planners?: { readonly [W in RestoreScope['kind']]?: RestorePlanner }
+  readonly plannerOverrides?: { readonly [W in RestoreScope['kind']]?: RestorePlanner }
   /**
    * Checks the cluster against the backup, and returns the notes and plan builder for restoring it.
    * @throws DcosctlError REFUSED if the cluster can't take the whole backup

@@ -57,9 +57,9 @@ export function validateBootstrapPath(path: string): string {
  */
 export async function listPreparedBundles(ctx: ClusterContext): Promise<readonly PreparedBundle[]> {
   if (!bootstrapHostPathSchema.safeParse(ctx.file.bootstrap?.genconf).success) return []
-  const genconf = getGenconfPath(ctx)
-  return parseKeyValues(await runOnBootstrapHost(ctx, listBundlesScript, { genconf }))
+  const genconfPath = getGenconfPath(ctx)
+  return parseKeyValues(await runOnBootstrapHost(ctx, listBundlesScript, { genconf: genconfPath }))
     .said.filter(([runName, url]) => runNameSchema.safeParse(runName).success && webUrlSchema.safeParse(url).success)
-    .map(([name, url]) => ({ genconf, name, url }))
+    .map(([runName, scriptUrl]) => ({ genconf: genconfPath, name: runName, url: scriptUrl }))
     .toReversed()
 }

@@ -27,9 +27,9 @@ interface ComparedSettings {
 
 /** @throws DcosctlError REFUSED for a dangerous change or an unreadable file, unless the operator has accepted it */
 export function compareSettings(
-  newConfig: { readonly path: string; readonly bytes: Buffer },
+  newConfig: { readonly path: string; readonly contents: Buffer },
   liveConfig: { readonly master: NodeName; readonly text: string },
-  accept: RiskAcceptanceChecker,
+  acceptRisk: RiskAcceptanceChecker,
 ): ComparedSettings {
   const parseErrors: string[] = []
   const tryParseSettings = (configBytes: Buffer, configLabel: string) => {
@@ -41,36 +41,36 @@ export function compareSettings(
       return undefined
     }
   }
-  const settings = tryParseSettings(newConfig.bytes, newConfig.path)
+  const settings = tryParseSettings(newConfig.contents, newConfig.path)
   const liveSettings = tryParseSettings(Buffer.from(liveConfig.text), `The configuration on ${liveConfig.master}`)
   if (settings && !webUrlSchema.safeParse(settings.get('bootstrap_url')).success)
     throw refusedError(`bootstrap_url in ${newConfig.path} must be an http or https URL: nodes download from it.`)
   const showConfigCommand = shell`dcosctl node exec ${liveConfig.master} -- cat ${installedConfigYamlPath}`
   if (!settings || !liveSettings) {
     const doubt = [...parseErrors, 'So dcosctl has not checked which settings change.'].join(' ')
-    const alternatives = [
+    const suggestions = [
       ...(settings ? [] : ['correct the file, then try again']),
       suggest`compare by hand:  ${showConfigCommand}`,
     ]
-    const acceptedRisk = accept('uncompared-config', doubt, ...alternatives)
+    const acceptedRisk = acceptRisk('uncompared-config', doubt, ...suggestions)
     return { settings: settings ?? liveSettings ?? new Map(), changedKeys: [], doubts: [doubt], risks: [acceptedRisk] }
   }
   const changedKeys = listChangedSettings(liveSettings, settings)
-  const risks = changedKeys.flatMap(changedKey => {
+  const acceptedRisks = changedKeys.flatMap(changedKey => {
     const unsafeReason = explainUnsafeSettingChange(changedKey)
     if (unsafeReason === undefined) return []
-    return accept(
+    return acceptRisk(
       `changed-${changedKey}`,
       `config.yaml changes ${changedKey}: ${unsafeReason}.`,
       suggest`see what runs now:  ${showConfigCommand}`,
     )
   })
-  return { settings, changedKeys, doubts: [], risks }
+  return { settings, changedKeys, doubts: [], risks: acceptedRisks }
 }
 
 interface ComparedScripts {
   /** Notes for the plan, one per changed or uncompared script. */
-  readonly changes: readonly string[]
+  readonly changeNotes: readonly string[]
   readonly pinnedScripts: NonNullable<ActionOf<'generate-bundle'>['scripts']>
 }
 
@@ -82,33 +82,33 @@ export async function compareNodeDetectScriptsWithGenconf(
 ): Promise<ComparedScripts> {
   const allScripts = listDetectScripts(settings).map(script => ({
     ...script,
-    file: `${genconfPath}${script.source.slice('genconf'.length)}`,
+    file: `${genconfPath}${script.genconfPath.slice('genconf'.length)}`,
   }))
   const comparableScripts = allScripts.filter(
-    ({ source, file }) => source.startsWith('genconf/') && bootstrapHostPathSchema.safeParse(file).success,
+    ({ genconfPath, file }) => genconfPath.startsWith('genconf/') && bootstrapHostPathSchema.safeParse(file).success,
   )
   const hashOn = async (node: NodeName, args: readonly string[]) => {
     const runOptions = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }
     const { value } = parseKeyValues(await runAsRootOnNode(ctx, node, printScriptHashesScript, runOptions))
     return args.map((_, index) => value(String(index)))
   }
-  const installedPaths = comparableScripts.map(({ program }) => program)
+  const installedPaths = comparableScripts.map(({ installedPath }) => installedPath)
   const files = comparableScripts.map(({ file }) => file)
   const [newHashes, liveHashes] = await Promise.all([hashOn(bootstrapHostName, files), hashOn(master, installedPaths)])
   const changeNotes = comparableScripts.flatMap((script, index) => {
     const isUnused = script.isOptional && !liveHashes[index] && settings.get('fault_domain_enabled') !== true
     if (newHashes[index] === liveHashes[index] || isUnused) return []
-    const changeText = newHashes[index] ? `differs from ${script.program} on ${master}` : 'is missing'
-    return [`${script.source} ${changeText}. It decides ${script.subject} of every node.`]
+    const changeText = newHashes[index] ? `differs from ${script.installedPath} on ${master}` : 'is missing'
+    return [`${script.genconfPath} ${changeText}. It decides ${script.detectedProperty} of every node.`]
   })
   const skippedNotes = allScripts
     .filter(script => !comparableScripts.includes(script))
     .map(
-      ({ program }) =>
-        `The file that config.yaml names for ${program} was not compared: it is not a plain path in genconf.`,
+      ({ installedPath }) =>
+        `The file that config.yaml names for ${installedPath} was not compared: it is not a plain path in genconf.`,
     )
   return {
-    changes: [...changeNotes, ...skippedNotes],
+    changeNotes: [...changeNotes, ...skippedNotes],
     pinnedScripts: files.flatMap((file, index) => {
       const sha256 = newHashes[index]
       return sha256 ? [{ file, sha256 }] : []

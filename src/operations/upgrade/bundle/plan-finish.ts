@@ -34,7 +34,7 @@ export async function findBundleToServe(
   { masters, agents }: ClusterFacts,
   { url, from }: PinnedUpgradeScript,
 ): Promise<Pick<UpgradeOptions, 'bundle'>> {
-  const bundle = (await listPreparedBundles(ctx)).find(prepared => scriptPath(prepared.url) === scriptPath(url))
+  const bundle = (await listPreparedBundles(ctx)).find(candidate => scriptPath(candidate.url) === scriptPath(url))
   const hasNodesToUpgrade = [...masters, ...agents].some(({ version }) => version === from)
   // Serve the bundle only if nodes still need the upgrade, or the masters run it: rerunning the script of a finished
   // upgrade must not replace a later configuration.
@@ -49,8 +49,8 @@ async function getVersionIfInstalled(
   ctx: ClusterContext,
   { genconf, url }: PreparedBundle,
 ): Promise<string | undefined> {
-  const file = `${genconf}/serve/${scriptPath(url)}`
-  const upgradeScriptText = await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file })
+  const scriptFile = `${genconf}/serve/${scriptPath(url)}`
+  const upgradeScriptText = await runOnBootstrapHost(ctx, '[ ! -e "$file" ] || cat "$file"', { file: scriptFile })
   const packagesHash = hashUpgradeScriptPackageIds(upgradeScriptText)
   const statuses = await Promise.all(listMasterNames(ctx).map(masterName => fetchNodeStatus(ctx, masterName)))
   return packagesHash && statuses.every(status => status.packages === packagesHash) ? statuses[0]?.version : undefined

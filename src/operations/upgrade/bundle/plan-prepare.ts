@@ -46,52 +46,52 @@ export async function planUpgradePrepare(
   operatorName: string,
 ): Promise<DcosPlan> {
   const { to } = flags
-  const genconf = getGenconfPath(ctx)
-  const installer = validateBootstrapPath(flags.installer)
+  const genconfPath = getGenconfPath(ctx)
+  const installerPath = validateBootstrapPath(flags.installer)
   const requireAccepted = createRiskAcceptanceChecker(flags, operatorName)
   const { cluster, masters, agents } = await discoverClusterWithAgents(ctx)
   const nodeVersions = [...masters, ...agents].flatMap(({ version }) => version ?? [])
-  const [from = to, ...otherVersions] = new Set(nodeVersions.filter(version => version !== to))
-  const master = masters.find(({ version }) => version === from) ?? masters.find(({ version }) => version === to)
+  const [fromVersion = to, ...otherVersions] = new Set(nodeVersions.filter(version => version !== to))
+  const master = masters.find(({ version }) => version === fromVersion) ?? masters.find(({ version }) => version === to)
   if (!master || otherVersions.length > 0)
     throw refusedError(
-      `The nodes don't run one version: ${formatShortList([from, ...otherVersions])}.`,
+      `The nodes don't run one version: ${formatShortList([fromVersion, ...otherVersions])}.`,
       suggest`see which:  dcosctl check`,
     )
-  const pathRisks = checkUpgradePath(from, to, requireAccepted)
+  const pathRisks = checkUpgradePath(fromVersion, to, requireAccepted)
 
-  const { variant, installerSha256, config } = await inspectBootstrapHost(ctx, genconf, installer)
+  const { variant, installerSha256, config } = await inspectBootstrapHost(ctx, genconfPath, installerPath)
   const runOnMaster = (shellScript: string) =>
     runAsRootOnNode(ctx, master.name, shellScript, { purpose: 'reading its installation', timeoutMs: 30_000 })
   const liveVariant = parseDcosVariant(await runOnMaster(`cat /${dcosVersionFile}`))
   if (liveVariant && variant && liveVariant !== variant)
-    throw refusedError(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${liveVariant} DC/OS.`)
+    throw refusedError(`${installerPath} installs ${variant} DC/OS, but ${cluster.name} runs ${liveVariant} DC/OS.`)
 
-  const liveConfig = await runOnMaster(readInstalledConfigYamlScript)
+  const liveConfigYaml = await runOnMaster(readInstalledConfigYamlScript)
   const settingsComparison = compareSettings(
-    { path: `${genconf}/config.yaml`, bytes: config },
-    { master: master.name, text: liveConfig },
+    { path: `${genconfPath}/config.yaml`, contents: config },
+    { master: master.name, text: liveConfigYaml },
     requireAccepted,
   )
   const { settings, changedKeys } = settingsComparison
-  const scriptComparison = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconf, settings)
+  const scriptComparison = await compareNodeDetectScriptsWithGenconf(ctx, master.name, genconfPath, settings)
   const hostFindings = await checkHosts(ctx, to, settings, requireAccepted)
 
   return buildPrepareBundlePlan({
     cluster,
     bundle: {
       master: master.name,
-      genconf,
-      installer,
+      genconf: genconfPath,
+      installer: installerPath,
       installerSha256,
       configSha256: sha256Hex(config),
       scripts: scriptComparison.pinnedScripts,
-      from,
+      from: fromVersion,
       to,
     },
-    keepAs: `config-${master.version}-${sha256Hex(liveConfig).slice(0, 8)}.yaml`,
+    savedConfigName: `config-${master.version}-${sha256Hex(liveConfigYaml).slice(0, 8)}.yaml`,
     changedKeys,
-    doubts: [...settingsComparison.doubts, ...scriptComparison.changes, ...hostFindings.doubts],
+    warnings: [...settingsComparison.doubts, ...scriptComparison.changeNotes, ...hostFindings.doubts],
     accepted: [...pathRisks, ...settingsComparison.risks, ...hostFindings.risks],
   })
 }
@@ -102,8 +102,8 @@ const variants = new Map([
   ['ee', 'enterprise'],
 ])
 
-async function inspectBootstrapHost(ctx: ClusterContext, genconf: string, installer: string) {
-  const output = await runOnBootstrapHost(ctx, inspectBootstrapHostScript, { genconf, installer }).catch(
+async function inspectBootstrapHost(ctx: ClusterContext, genconfPath: string, installer: string) {
+  const output = await runOnBootstrapHost(ctx, inspectBootstrapHostScript, { genconf: genconfPath, installer }).catch(
     (error: unknown) => {
       throw error instanceof OperationError
         ? refusedError(`The bootstrap host is not ready: ${errorMessage(error)}.`)
@@ -123,7 +123,7 @@ async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSetting
   const wants = {
     version: to,
     ipv6: compareNamesNaturally(to, '1.11') >= 0 && settings.get('enable_ipv6') !== false,
-    checksSpace: ctx.file.checks.limits[freeDiskSpaceLimit.id] !== 0,
+    needsFreeSpace: ctx.file.checks.limits[freeDiskSpaceLimit.id] !== 0,
   }
   const nodes = [...listMasterNames(ctx), ...agents.map(({ name }) => name).toSorted(compareNamesNaturally)]
   const nodeResults = await mapParallel(nodes, maxParallelNodes, node =>
@@ -138,10 +138,10 @@ async function checkHosts(ctx: ClusterContext, to: string, settings: DcosSetting
       ([findingText, sameFindings]) => `${formatShortList(sameFindings.map(({ node }) => node))}: ${findingText}.`,
     )
   }
-  const obstacles = describeFindings('obstacles')
-  const refusal = [`Not all nodes are ready for DC/OS ${to}.`, ...obstacles].join(' ')
+  const blockers = describeFindings('obstacles')
+  const refusal = [`Not all nodes are ready for DC/OS ${to}.`, ...blockers].join(' ')
   return {
-    risks: obstacles.length > 0 ? [accept('unfit-hosts', refusal, suggest`see what to do:  dcosctl check --all`)] : [],
-    doubts: [...obstacles, ...describeFindings('doubts'), ...(rest ? [`Hosts: ${rest}.`] : [])],
+    risks: blockers.length > 0 ? [accept('unfit-hosts', refusal, suggest`see what to do:  dcosctl check --all`)] : [],
+    doubts: [...blockers, ...describeFindings('doubts'), ...(rest ? [`Hosts: ${rest}.`] : [])],
   }
 }

@@ -84,13 +84,13 @@ export const generateBundleHandler: ActionHandler<'generate-bundle'> = {
         `${describeScriptFailure('script', installerOutcome)}, and left no bundle.${formatLastScriptOutput(installerOutcome)}`,
       )
 
-    const suggestion = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
+    const urlSuggestion = `Make sure that bootstrap_url in config.yaml leads to ${genconf}/serve`
     const scriptText = await fetchScriptViaNode(await ctx.hosts.host(master), scriptUrl).catch((error: unknown) => {
-      throw error instanceof OperationError ? new OperationError(`${master} ${error.message}. ${suggestion}`) : error
+      throw error instanceof OperationError ? new OperationError(`${master} ${error.message}. ${urlSuggestion}`) : error
     })
     const scriptVersions = parseUpgradeScriptVersions(scriptText)
     if (scriptVersions?.from === from && scriptVersions.to === to) return scriptUrl
-    throw new OperationError(`${scriptUrl} is not a script that upgrades from ${from} to ${to}. ${suggestion}`)
+    throw new OperationError(`${scriptUrl} is not a script that upgrades from ${from} to ${to}. ${urlSuggestion}`)
   },
 }
 

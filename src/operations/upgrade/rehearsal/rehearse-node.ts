@@ -58,8 +58,8 @@ async function runAcrossReconnect(
   const { node } = action
   const name = getNodeStepName(ctx, node, stepContext)
   const script = buildRehearsalScript(action.script)
-  const problem = await findWhyNodeCannotRunSteps(ctx, node)
-  if (problem !== undefined) throw new OperationError(problem)
+  const nodeProblem = await findWhyNodeCannotRunSteps(ctx, node)
+  if (nodeProblem !== undefined) throw new OperationError(nodeProblem)
   await removeKilledRehearsal(await ctx.hosts.host(node))
   await withSeparateSshConnection(ctx, node, host => startNodeStep(host, { ...name, script, token: stepContext.token }))
 

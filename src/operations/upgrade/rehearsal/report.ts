@@ -36,17 +36,17 @@ function collectProblems(
 ): readonly Problem[] {
   const problems: Problem[] = []
   visitParts(parts, {
-    step({ id: part }) {
-      const stepState = steps.get(part)
-      if (stepState?.is === 'failed') problems.push({ part, node, says: stepState.error, remedy: null })
+    step({ id: stepId }) {
+      const stepState = steps.get(stepId)
+      if (stepState?.is === 'failed') problems.push({ part: stepId, node, says: stepState.error, remedy: null })
     },
-    gate({ id: part, title }) {
-      const { is, verdict } = gates.get(part) ?? {}
+    gate({ id: gateId, title }) {
+      const { is, verdict } = gates.get(gateId) ?? {}
       if (is !== 'unwell' || !verdict) return
       // Drop hints to override a gate, because a rehearsal is never resumed.
       const suggestion = offersOverride(verdict.remedy) ? undefined : verdict.remedy
       problems.push({
-        part,
+        part: gateId,
         node,
         says: node ? verdict.saw : `"${title}" fails: ${verdict.saw}`,
         remedy: suggestion ?? null,
@@ -60,9 +60,9 @@ function collectProblems(
 function formatProblems(problems: readonly Problem[]): readonly string[] {
   const maskNodeName = ({ node, says }: Problem) =>
     node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, word => (word === node ? 'NODE' : word)) : says
-  return [...Map.groupBy(problems, maskNodeName)].map(([genericText, sameProblems]) => {
+  return [...Map.groupBy(problems, maskNodeName)].map(([maskedMessage, sameProblems]) => {
     const nodes = sameProblems.flatMap(({ node }) => node ?? [])
-    const message = sameProblems.length === 1 ? (sameProblems[0]?.says ?? genericText) : genericText
+    const message = sameProblems.length === 1 ? (sameProblems[0]?.says ?? maskedMessage) : maskedMessage
     return nodes.length === 0 ? message : `${formatShortList(collapseNameRanges(nodes))}: ${message}`
   })
 }

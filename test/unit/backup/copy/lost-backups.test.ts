@@ -28,7 +28,7 @@ test('a share that is not mounted is reported at once, and after nights on the e
   expect(metric('lost_backup', 'main')).toBe(1)
 
   mount()
-  expect(await findLostBackup(ctx)).toEqual({ backup: nameOn(22), isHidden: true })
+  expect(await findLostBackup(ctx)).toEqual({ backup: nameOn(22), isHiddenByMount: true })
   expect(await night(23)).toMatchObject({ exit: 0 })
   expect(await findLostBackup(ctx)).toBeUndefined()
 })

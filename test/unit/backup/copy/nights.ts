@@ -71,7 +71,7 @@ export function site({ hasCopy = true, more = {} } = {}) {
     const ctx = createClusterContext(file, environment)
     const complaints: string[] = []
     const warn = (line: string) => void complaints.push(line)
-    const watching = { file, configPath, environment, skipBeside: false, warn }
+    const watching = { file, configPath, environment, skipIfPreviousRuns: false, warn }
     return {
       ctx,
       complaints,

@@ -119,7 +119,7 @@ test('the close ends a copy that is still at work before it starts the service, 
   const evidence = await startServiceAfterCopyHandler.perform(close, ctx, {
     ...context,
     part: 'zookeeper/start',
-    mustEndFirst: [{ part: context.part, attempt: 1 }],
+    stepsToAwait: [{ part: context.part, attempt: 1 }],
   })
 
   expect(evidence).toBe('ZooKeeper runs on m2')

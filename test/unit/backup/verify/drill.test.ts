@@ -72,7 +72,7 @@ test('a server that serves something else is told apart, znode by znode', unless
   changed(third, { mzxid: 7n })
   put(state.tree.znodes, '/surplus', surplus)
 
-  const compared = await compareScratchZookeeperWithBackup(await server.dial(), { state, zxid })
+  const compared = await compareScratchZookeeperWithBackup(await server.dial(), { expectedTree: state, zxid })
 
   const told = compared.differences.map(({ path, saw }) => `${path}: ${saw.split(' ')[0]}`)
   expect(told.toSorted()).toEqual([`${one}: data`, `${other}: ACL`, `${third}: mzxid`, '/surplus: znode'].toSorted())
@@ -86,7 +86,10 @@ test('others on the machine read no more from it than from the ensemble', unless
   const server = await place.start({ port: pickScratchPort(), heapMb: 128 })
   onTestFinished(() => server.stop())
   await waitUntilScratchServerServes(server, backup.files.bytes)
-  const pipe = await openBatchClient({ dial: [{ name: 'scratch', connect: () => server.dial() }], timeoutMs: 30_000 })
+  const pipe = await openBatchClient({
+    endpoints: [{ name: 'scratch', connect: () => server.dial() }],
+    timeoutMs: 30_000,
+  })
   onTestFinished(() => pipe.close())
 
   const { promise, resolve } = Promise.withResolvers<number>()

@@ -46,8 +46,8 @@ test('a failure is logged without the output that its message quotes', async () 
     await expect(runAndLogOperation(operation, () => Promise.reject(error))).rejects.toBe(error)
   await sendHttpNotification(
     { url, method: 'POST' },
-    { timeoutMs: hangLimitMs, pauses: [] },
-    { environment: {}, warn() {} },
+    { timeoutMs: hangLimitMs, retryDelaysMs: [] },
+    { env: {}, warn() {} },
   )
 
   expect(lines.map(line => line.split(': failed: ')[1])).toEqual(['ScriptFailedError\n', 'Error\n', 'ECONNREFUSED\n'])
@@ -119,7 +119,7 @@ describe('on a terminal', () => {
     const terminal = verboseTerminal()
     const run = recorder(planOf(1))
     run.start()
-    const renderer = createScreenRenderer(terminal.stream, { now: () => new Date(), environment: {} })
+    const renderer = createScreenRenderer(terminal.stream, { now: () => new Date(), envVariables: {} })
     renderer.replay(run.told)
     await expect.poll(() => terminal.lines().length).toBeGreaterThan(3)
 

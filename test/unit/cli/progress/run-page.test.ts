@@ -32,24 +32,24 @@ function historyIn(told: readonly TimestampedRunEvent[]) {
 
 test('a pause is told with its reason and who continued, and takes no room on the time line', () => {
   const { told, end } = recordedRun()
-  const { pauses, tracks } = historyIn(told)
+  const { pauses, spansByTrack } = historyIn(told)
 
   expect(pauses).toMatchObject([{ stop: { why: 'gate' }, endedBy: 'ann on desk' }])
-  expect([...tracks.keys()]).toEqual(expect.arrayContaining(['m1', 'm2', 'm3', 'a1', 'a2', 'a3', 'a4']))
+  expect([...spansByTrack.keys()]).toEqual(expect.arrayContaining(['m1', 'm2', 'm3', 'a1', 'a2', 'a3', 'a4']))
   const from = Date.parse(told[0]?.at ?? '')
   const { seconds } = createTimeScaleWithoutPauses({ from, to: end.getTime() }, pauses)
   expect(seconds).toBe((end.getTime() - from) / 1000 - 3 * 3600)
 })
 
 test('a check that did not pass is named with what it last saw and how long it was waited for', () => {
-  const { checks } = historyIn(recordedRun().told)
+  const { slowChecks } = historyIn(recordedRun().told)
 
-  expect(checks).toContainEqual({
-    where: 'a2',
-    saw: 'a2 is not registered (unavailable)',
-    tookSeconds: 600,
+  expect(slowChecks).toContainEqual({
+    nodeOrStage: 'a2',
+    lastObservation: 'a2 is not registered (unavailable)',
+    waitSeconds: 600,
     outcome: 'not passed',
-    title: expect.stringContaining('back in Mesos'),
+    checkTitle: expect.stringContaining('back in Mesos'),
   })
 })
 

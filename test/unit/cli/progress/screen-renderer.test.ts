@@ -37,7 +37,7 @@ function screenOf(
   told: readonly TimestampedRunEvent[],
   past: readonly TimestampedRunEvent[] = [],
 ) {
-  const renderer = createScreenRenderer(terminal.stream, { now, environment: {} })
+  const renderer = createScreenRenderer(terminal.stream, { now, envVariables: {} })
   renderer.replay(past)
   for (const event of told) renderer.emit(event)
   return renderer

@@ -39,7 +39,7 @@ async function bucket({
   const credentials = { accessKeyId: double.accessKey, secretAccessKey: new Secret(double.secretKey) }
   const options = { ...addressOf(double).options, endpoint: `https://s3.corp.test:${port}`, pathStyle, credentials }
   const warnings = new Set<string>()
-  const store = await createS3Store(options, () => new Date(), { environment, warn: line => warnings.add(line) })
+  const store = await createS3Store(options, () => new Date(), { env: environment, warn: line => warnings.add(line) })
   return { double, store, warnings }
 }
 
@@ -117,12 +117,12 @@ test.for([
   const received: unknown[] = []
   const port = await portOf(createServer(({ url }, answer) => answer.end(String(received.push(url)))))
   const warnings: string[] = []
-  const outbound = { environment: { http_proxy: await fakeProxy(status) }, warn: (line: string) => warnings.push(line) }
+  const outbound = { env: { http_proxy: await fakeProxy(status) }, warn: (line: string) => warnings.push(line) }
   const url = new Secret(`http://chat.corp.test:${port}/hook?token=1`)
 
   const trouble = await sendHttpNotification(
-    { url, method: 'POST', json: {} },
-    { timeoutMs: 10_000, pauses: [] },
+    { url, method: 'POST', jsonBody: {} },
+    { timeoutMs: 10_000, retryDelaysMs: [] },
     outbound,
   )
 

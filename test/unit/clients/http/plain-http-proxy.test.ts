@@ -14,7 +14,7 @@ import { type RealSquid, realSquid, squidUnavailable } from './real-squid.ts'
 
 function behind(proxy: string) {
   const warnings = new Set<string>()
-  return { warnings, outbound: { environment: { HTTP_PROXY: proxy }, warn: (line: string) => void warnings.add(line) } }
+  return { warnings, outbound: { env: { HTTP_PROXY: proxy }, warn: (line: string) => void warnings.add(line) } }
 }
 
 async function bucket(host: string, proxy: string, { secret = '', pathStyle = true as boolean | 'unset' } = {}) {
@@ -40,7 +40,11 @@ async function ping(host: string, proxy: string, { status = 200, times = 1 } = {
   const { warnings, outbound } = behind(proxy)
   let trouble: string | undefined
   for (let sent = 0; sent < times; sent++)
-    trouble ??= await sendHttpNotification({ url, method: 'GET' }, { timeoutMs: hangLimitMs, pauses: [] }, outbound)
+    trouble ??= await sendHttpNotification(
+      { url, method: 'GET' },
+      { timeoutMs: hangLimitMs, retryDelaysMs: [] },
+      outbound,
+    )
   return { trouble, received, warnings: [...warnings] }
 }
 

@@ -18,10 +18,10 @@ const answering = (text: string, status = 200): HttpService => ({
 
 test('a server is up, out of service or down', async () => {
   expect(await fetchHaproxyServers(answering(recorded))).toEqual([
-    { name: '127_0_0_21_31000', state: 'out', connections: 0 },
-    { name: '127_0_0_22_31001', state: 'up', connections: 0 },
-    { name: '127_0_0_23_31002', state: 'down', connections: 0 },
-    { name: '127_0_0_23_31003', state: 'up', connections: 0 },
+    { name: '127_0_0_21_31000', state: 'out', connectionCount: 0 },
+    { name: '127_0_0_22_31001', state: 'up', connectionCount: 0 },
+    { name: '127_0_0_23_31002', state: 'down', connectionCount: 0 },
+    { name: '127_0_0_23_31003', state: 'up', connectionCount: 0 },
   ])
 })
 
@@ -33,7 +33,7 @@ test('the simulated one prints the same columns', () => {
 })
 
 test('a task is found by its host and its port, and not by another’s that begins or ends like them', () => {
-  const server = { name: '10_0_0_21_31000', state: 'up', connections: 0 } as const
+  const server = { name: '10_0_0_21_31000', state: 'up', connectionCount: 0 } as const
 
   expect(isHaproxyServerForTask(server, '10.0.0.21', 31000)).toBe(true)
   expect(isHaproxyServerForTask(server, '10.0.0.2', 31000)).toBe(false)

@@ -212,7 +212,7 @@ test('a script that takes too long, prints too much or is called off ends with a
     NodeTimeoutError,
   )
   await expect(
-    m1.run('yes', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs, maxBytes: 10_000 }),
+    m1.run('yes', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs, maxOutputBytes: 10_000 }),
   ).rejects.toBeInstanceOf(TooMuchOutputError)
   await expect(
     m1.run('sleep 30', { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs, signal }),

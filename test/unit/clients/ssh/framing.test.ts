@@ -13,10 +13,10 @@ function through(bytes: Buffer, sizes: readonly number[]): { out: Buffer; exit: 
   const out: Buffer[] = []
   for (let at = 0, i = 0; at < bytes.length; i += 1) {
     const size = sizes[i % sizes.length] ?? 1
-    out.push(frame.take(bytes.subarray(at, at + size)))
+    out.push(frame.extractOutput(bytes.subarray(at, at + size)))
     at += size
   }
-  return { out: Buffer.concat(out), exit: frame.exit, begun: frame.hasBegun }
+  return { out: Buffer.concat(out), exit: frame.exit, begun: frame.isReady }
 }
 
 const sizes = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 5 })

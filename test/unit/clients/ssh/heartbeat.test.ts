@@ -52,7 +52,7 @@ test('progress extends a time limit, single bytes do not', async () => {
   const deadline = startExtendableDeadline({ troubleSince: async () => undefined }, 1000, expire)
   for (const bytes of [minBytesToExtendDeadline, minBytesToExtendDeadline, 1]) {
     await vi.advanceTimersByTimeAsync(900)
-    deadline.moved(bytes)
+    deadline.countMovedBytes(bytes)
   }
   expect(expire).not.toHaveBeenCalled()
 

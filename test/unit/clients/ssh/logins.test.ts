@@ -44,7 +44,7 @@ async function setUp() {
     const sshd = await realSshd(folder, 'sshd', { hostKey, accepts, settings })
     onTestFinished(() => sshd.stop())
     const { port } = sshd
-    const nodes = [{ name: 'm1', port, key: hostKey, ...(isJump && { jump: `${user}@127.0.0.1:${port}` }) }]
+    const nodes = [{ name: 'm1', port, key: hostKey, ...(isJump && { jumpHosts: `${user}@127.0.0.1:${port}` }) }]
     const hosts = await reach({ folder, nodes, user, identities, agent, config })
     onTestFinished(() => hosts.close())
     const echo = { purpose: 'a test', runAs: 'login', timeoutMs: hangLimitMs } as const

@@ -26,7 +26,7 @@ import { type RealSshd, realSshd, whyNoSshd } from './real-sshd.ts'
 import { simulatedSystemd } from './simulated-systemd.ts'
 
 const otherRunningStep = async (...args: Parameters<typeof getStepStateAndOtherRunningStep>) =>
-  (await getStepStateAndOtherRunningStep(...args)).other
+  (await getStepStateAndOtherRunningStep(...args)).otherRunningStep
 
 describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
@@ -64,7 +64,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   const name = () => ({ run: `r${round}`, part: 'masters/m1/upgrade', base })
   const order = (script: string, token = 5) => ({ ...name(), script, token })
   const follow = async (said: string[] = []) =>
-    followNodeStep(() => hosts.host('m1'), name(), { log: line => said.push(line), giveUpAfterMs: hangLimitMs })
+    followNodeStep(() => hosts.host('m1'), name(), { onLine: line => said.push(line), giveUpAfterMs: hangLimitMs })
   const runsOf = async () =>
     (await readFile(systemd.runs, 'utf8'))
       .split('\n')
@@ -155,7 +155,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
       if (line === 'before') await writeFile(gate, '')
     }
     const end = await followNodeStep(() => hosts.host('m1'), name(), {
-      log: line => void open(line),
+      onLine: line => void open(line),
       giveUpAfterMs: hangLimitMs,
     })
 

@@ -47,12 +47,12 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const nodes = [
       { name: 'm1', port: plain.port, key: hostKey },
       { name: 'm2', port: closed.port, key: hostKey },
-      { name: 'm3', port: closed.port, key: hostKey, jump: `${plain.user}@127.0.0.1:${plain.port}` },
+      { name: 'm3', port: closed.port, key: hostKey, jumpHosts: `${plain.user}@127.0.0.1:${plain.port}` },
       {
         name: 'm4',
         port: closed.port,
         key: hostKey,
-        jump: Array(2).fill(`${plain.user}@127.0.0.1:${plain.port}`).join(','),
+        jumpHosts: Array(2).fill(`${plain.user}@127.0.0.1:${plain.port}`).join(','),
       },
     ]
     hosts = await reach({ folder: folder.path, nodes, user: plain.user, identities: [userKey.file] })

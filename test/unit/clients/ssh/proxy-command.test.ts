@@ -58,7 +58,7 @@ describe('through a ProxyCommand', unless(whyNoSshd), () => {
     const text = randomBytes(3_000_000).toString('base64')
 
     const host = await hosts.host('m1')
-    const { stdout } = await host.run('cat', { ...asLogin, stdin: Buffer.from(text), maxBytes: 2 * text.length })
+    const { stdout } = await host.run('cat', { ...asLogin, stdin: Buffer.from(text), maxOutputBytes: 2 * text.length })
 
     expect(stdout === text).toBe(true)
     expect(record().host).toBe('i-0abc')
@@ -76,8 +76,8 @@ describe('through a ProxyCommand', unless(whyNoSshd), () => {
   })
 
   test('a jump host is reached', async () => {
-    const jump = `${sshd.user}@i-0abc:${sshd.port}`
-    const { hosts, record } = await open('Host i-*\n ProxyCommand TUNNEL', { host: '127.0.0.1', jump })
+    const jumpHosts = `${sshd.user}@i-0abc:${sshd.port}`
+    const { hosts, record } = await open('Host i-*\n ProxyCommand TUNNEL', { host: '127.0.0.1', jumpHosts })
 
     expect((await (await hosts.host('m1')).run('echo in', asLogin)).stdout).toBe('in\n')
     expect(record().host).toBe('i-0abc')

@@ -13,7 +13,11 @@ function routeWith(text: string, jumps: { readonly all?: string; readonly own?: 
   const config = join(scratch(), 'config')
   writeFileSync(config, `Host m1\n  HostName 192.0.2.1\n  User core\n  ${text}`)
   const ssh = { identities: [], knownHosts: [], config, agent: '/usual', jump: jumps.all }
-  return resolveSshRoute({ name: 'm1', host: 'm1', address: '192.0.2.1', jump: jumps.own }, ssh, createSshFileCache())
+  return resolveSshRoute(
+    { name: 'm1', host: 'm1', address: '192.0.2.1', jumpHosts: jumps.own },
+    ssh,
+    createSshFileCache(),
+  )
 }
 
 test.each([

@@ -48,7 +48,7 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
     const line = await slowLine(sshd.port)
     const own = join(folder.path, String(line.port))
     await mkdir(own)
-    const route = way === 'directly' ? { port: line.port } : { port: sshd.port, jump: `127.0.0.1:${line.port}` }
+    const route = way === 'directly' ? { port: line.port } : { port: sshd.port, jumpHosts: `127.0.0.1:${line.port}` }
     const nodes = [...names.map(name => ({ name, key, ...route })), { name: 'jump', key, port: line.port }]
     const hosts = await reach({ folder: own, nodes, user: sshd.user, identities: [key.file], pulse: keepalive })
     onTestFinished(() => hosts.close().finally(line.close))

@@ -78,7 +78,7 @@ describe('another step at work is', () => {
     const printed = `busy=${unit} ${folder.slice(base.length + 1)} ${since ?? ''}\n`
 
     expect(parseRunningStep(printed)).toEqual({ run, part, unit, since })
-    expect(parseStepScriptOutput(printed).busy).toEqual({ run, part, unit, since })
+    expect(parseStepScriptOutput(printed).otherRunningStep).toEqual({ run, part, unit, since })
   })
 
   test('none where nothing is said', () => {

@@ -7,10 +7,10 @@ const login = { node: 'zk1', user: 'app' }
 const service = { unit: 'zookeeper.service', root: '/data' }
 
 test.each<RunAs>(['root-if-allowed', { user: 'app' }, { ...service, owner: 'app' }])('%j runs without it', as => {
-  expect(chooseSudoMode(login, as, { isOff: true })).toBe('none')
+  expect(chooseSudoMode(login, as, { isSudoOff: true })).toBe('none')
   expect(chooseSudoMode(login, as, {})).toBe('without-password')
 })
 
 test.each<RunAs>(['root', { user: 'zookeeper' }, service])('%j is refused', as => {
-  expect(() => chooseSudoMode(login, as, { isOff: true })).toThrow('this needs sudo on zk1')
+  expect(() => chooseSudoMode(login, as, { isSudoOff: true })).toThrow('this needs sudo on zk1')
 })

@@ -86,7 +86,7 @@ describe('the files of a member', () => {
   test('prove their digest while they stream by, from the first transaction on', async () => {
     const young = filesOf38(...['f2', '1d9', '2be', '3ca', '516', '68e', '7db'].map(zxid => `snapshot.${zxid}`))
     const digestOf = async (root: string) =>
-      (await decodeZookeeperArchive(bytesToStream(copyOf(root)), { fuzzEnd: 0n })).digest
+      (await decodeZookeeperArchive(bytesToStream(copyOf(root)), { fuzzEnd: 0n })).digestVerdict
 
     const verdicts = await Promise.all([young, filesOf38(), filesWithOtherData(), healthy()].map(digestOf))
 
@@ -281,7 +281,7 @@ describe('a backup', () => {
 
     await expect(planRestore(ctx, 'latest', { only: 'path:/', how: 'merge' })).rejects.toThrow('far enough')
 
-    expect((await buildZookeeperSessionOptions(ctx)).dial.map(({ name }) => name)).toEqual(['m2', 'm3', 'm1'])
+    expect((await buildZookeeperSessionOptions(ctx)).endpoints.map(({ name }) => name)).toEqual(['m2', 'm3', 'm1'])
   })
 
   test('without a majority takes its lock on the member with most znodes', async () => {
@@ -289,7 +289,7 @@ describe('a backup', () => {
 
     await planBackupByMethod(ctx, { store: '/backups', encryption: 'none' }, {}, 'ana')
 
-    expect((await buildZookeeperSessionOptions(ctx)).dial[0]?.name).toBe('m2')
+    expect((await buildZookeeperSessionOptions(ctx)).endpoints[0]?.name).toBe('m2')
   })
 
   test('is not made of a copy with a wrong digest, and a verification finds an older one that was', async () => {
@@ -319,7 +319,7 @@ describe('a backup', () => {
 
     expect(text).toContain('zookeeper/files.tar from m3, or m1, or m2')
     expect(text).toContain('Nothing is stopped')
-    expect((await buildZookeeperSessionOptions(ctx)).dial.map(({ name }) => name)).toEqual(['m1', 'm3', 'm2'])
+    expect((await buildZookeeperSessionOptions(ctx)).endpoints.map(({ name }) => name)).toEqual(['m1', 'm3', 'm2'])
   })
 })
 
@@ -330,20 +330,20 @@ test('the preview of a backup of the odd member shows what the others would lose
 
   const { trees, ...ofMembers } = await readCurrentMemberZnodeTrees(fake.ctx)
   const changes = await Promise.all(
-    trees.map(async ({ members, state }) => ({
+    trees.map(async ({ members, dataTree }) => ({
       members,
-      differences: await countTreeRestoreChanges(backup.state, state),
+      treeChanges: await countTreeRestoreChanges(backup.state, dataTree),
     })),
   )
   const text = previewZookeeperRestore({
     ...ofMembers,
     changes,
     point: { zxid: 1n, time: undefined, fuzzEnd: undefined },
-    leftOut: { kept: 1, ephemerals: 0, containers: 0, ttl: 0 },
-    marks: 'none',
-    node: 'master',
-    consequences: [],
-    backAfterSeconds: 60,
+    leftOut: { keptZnodeCount: 1, droppedEphemeralCount: 0, containerCount: 0, ttlZnodeCount: 0 },
+    supportedZnodeKinds: 'none',
+    noun: 'master',
+    impactNotes: [],
+    autoRestartSeconds: 60,
   })
     .map(getNoteText)
     .join('\n')

@@ -6,7 +6,7 @@ import type { EnsembleMember } from './ensemble.ts'
 const createFlags = { persistent: 0, ephemeral: 1, sequential: 2 }
 
 export async function connectAsApplication(members: readonly EnsembleMember[]) {
-  const pipe = await openBatchClient({ dial: members, timeoutMs: 20_000 })
+  const pipe = await openBatchClient({ endpoints: members, timeoutMs: 20_000 })
   const sync = () => pipe.call(opCodes.sync, 'sync', to => to.string('/'))
   return {
     /** Returns the path of the new znode. */

@@ -229,7 +229,7 @@ describe('a server with TLS and SASL', unless(securedUnavailable), () => {
   test('a member with a wrong certificate is left for the next one', async () => {
     const { open, sync } = connect({ tls: tls(), sasl: sasl() }, ['zk9.example.com', 'zk1.example.com'])
 
-    expect((await open()).state).toEqual({ kind: 'connected', to: 'zk2' })
+    expect((await open()).state).toEqual({ kind: 'connected', serverName: 'zk2' })
     await sync()
   })
 

@@ -55,42 +55,42 @@ unit dcos-metronome=NRestarts=0 ExecMainStartTimestampMonotonic=0
 
 test('everything that a host says is read', () => {
   expect(parseHostFacts(said)).toEqual({
-    brokenSwap: 'install_progress',
+    interruptedPackageSwap: 'install_progress',
     systemd: 219,
-    os: 'centos',
+    osReleaseId: 'centos',
     version: '1.13.0',
     memoryKib: 16_266_364,
     swappedKib: 2048,
     // DC/OS' own check knows more than the kernel.
     clock: { isInSync: false, text: 'clock is off by 212 ms' },
     disks: [
-      { folder: '/', kib: 8_376_320, freeKib: 4_119_552, mount: '/' },
-      { folder: '/var/lib/dcos', kib: 104_806_400, freeKib: 9_000_000, mount: '/var/lib/my disk' },
+      { folder: '/', totalKib: 8_376_320, freeKib: 4_119_552, mount: '/' },
+      { folder: '/var/lib/dcos', totalKib: 104_806_400, freeKib: 9_000_000, mount: '/var/lib/my disk' },
     ],
     noexec: ['/tmp'],
     hasIpset: true,
-    lacksIpv6: true,
+    lacksNeededIpv6: true,
     hasIpv6: false,
     kernel: '3.10.0-1160.el7.x86_64',
     mode: 'permissive',
     mesosStarts: 4,
     // ZooKeeper's journal was too long to be read to its end: what was not found may be in the rest.
-    slowSyncs: 12,
-    tooLarge: undefined,
-    outOfMemory: 0,
-    blocked: 3,
-    kernelMemory: 0,
-    authorities: [{ subject: 'O=Orchard, CN=DC/OS Root CA', expiresAt: expect.any(Date) }],
-    hasUsualPassword: true,
-    updates: ['yum-cron.service'],
+    slowFsyncs: 12,
+    lenErrorCount: undefined,
+    oomKillCount: 0,
+    hungTasks: 3,
+    kernelAllocFailures: 0,
+    caCertificates: [{ subject: 'O=Orchard, CN=DC/OS Root CA', expiresAt: expect.any(Date) }],
+    hasDefaultPassword: true,
+    autoUpdaters: ['yum-cron.service'],
     unwantedUnits: ['firewalld', 'nscd'],
     docker: '19.03.13',
     isDockerHeld: false,
-    dockerAnswers: false,
+    isDockerResponsive: false,
     readable: [],
-    reboots: [],
+    scheduledReboots: [],
     iamRanges: 0,
-    trips: { '10.0.0.12': 0.274 },
+    rttMsByMaster: { '10.0.0.12': 0.274 },
     starts: {
       'dcos-exhibitor': { last: 8_127_361, restarts: undefined },
       'dcos-marathon': { last: 99_127_361, restarts: 7 },
@@ -105,9 +105,9 @@ test('what a host does not tell is not known, and not taken for healthy', () => 
     memoryKib: undefined,
     swappedKib: undefined,
     disks: [],
-    slowSyncs: undefined,
-    outOfMemory: undefined,
-    hasUsualPassword: undefined,
+    slowFsyncs: undefined,
+    oomKillCount: undefined,
+    hasDefaultPassword: undefined,
     iamRanges: 'silent',
     starts: {},
   })
@@ -115,7 +115,7 @@ test('what a host does not tell is not known, and not taken for healthy', () => 
 
 test('the script runs in a plain POSIX shell and ends well on a machine without DC/OS', () => {
   const { disks, starts } = parseHostFacts(execFileSync('/bin/sh', { input: allHostFactsScript, encoding: 'utf8' }))
-  expect(disks.find(({ folder }) => folder === '/')?.kib).toBeGreaterThan(0)
+  expect(disks.find(({ folder }) => folder === '/')?.totalKib).toBeGreaterThan(0)
   expect(starts).toEqual({})
 })
 

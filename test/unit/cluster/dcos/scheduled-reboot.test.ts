@@ -15,7 +15,7 @@ const dueAt = '2026-12-25T21:00:00.123Z'
 
 describe.each([
   ['at a login', nodeStatusScript, (output: string) => parseNodeStatus(output).reboots ?? []],
-  ['before an upgrade', hostFactsForUpgradeScript, (output: string) => parseHostFacts(output).reboots],
+  ['before an upgrade', hostFactsForUpgradeScript, (output: string) => parseHostFacts(output).scheduledReboots],
 ])('%s', (_, script, parse) => {
   async function findReboots(files: Readonly<Record<string, string>>, activeUnit = 'none') {
     const run = scratch()

@@ -205,7 +205,7 @@ describe('agents', () => {
 
     await discoverClusterWithAgents(ctx)
 
-    const large = { timeoutMs: 60_000, maxBytes: 256 * 1024 * 1024 }
+    const large = { timeoutMs: 60_000, maxResponseBytes: 256 * 1024 * 1024 }
     expect(heard.get('m1/slaves')).toMatchObject([large])
     expect(heard.get('m1/v2/apps')).toMatchObject([large])
     expect(heard.get('m1/v2/info')?.[0]).toMatchObject({ timeoutMs: 15_000 })

@@ -21,7 +21,7 @@ test('masters take as long as in the last upgrade; agents, which it never reache
 
   const estimated = parsePlan(await addTimeEstimates(plan, new Set(['a1']), runs))
 
-  expect(describePlanEstimate(estimated)?.lines).toEqual([
+  expect(describePlanEstimate(estimated)?.detailLines).toEqual([
     expect.stringMatching(/^Masters: .* for 3, 1 at a time; each takes \d+ s, as in run 2026-12-23T072924Z-7b6f\.$/),
     expect.stringMatching(/^Agents: .* for 2, .* a guess from the time limits\.$/),
     expect.stringContaining('stop with Ctrl-C after any node, best when the masters are done'),

@@ -7,12 +7,12 @@ function cluster() {
   const { ctx } = fakeContext()
   return async (leader: string, ofM2?: () => Promise<string>) => {
     const asked: string[] = []
-    const query = (node: string) => {
+    const queryNode = (node: string) => {
       asked.push(node)
       return (node === 'm2' && ofM2?.()) || Promise.resolve(node)
     }
     return {
-      found: await findLeader(ctx, { query, isLeader: node => node === leader, label: 'Marathon', suggestion: '' }),
+      found: await findLeader(ctx, { queryNode, isLeader: node => node === leader, label: 'Marathon', suggestion: '' }),
       asked,
     }
   }

@@ -66,7 +66,7 @@ test.each([
   expect(await discoverEnsembleFacts(ensemble.ctx, 'files')).toMatchObject({
     from: 'zk2',
     orElse: ['zk3'],
-    notCopied: ['zk1'],
+    uncopyableMembers: ['zk1'],
   })
 })
 

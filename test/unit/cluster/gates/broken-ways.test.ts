@@ -71,7 +71,7 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
   async function hostsAt(port: number, jumpPort?: number, more: Partial<Reach> = {}): Promise<HostPool> {
     const own = join(folder.path, String(count++))
     await mkdir(own)
-    const jump = jumpPort === undefined ? {} : { jump: `127.0.0.1:${jumpPort}` }
+    const jump = jumpPort === undefined ? {} : { jumpHosts: `127.0.0.1:${jumpPort}` }
     const nodes = ['m1', 'm2', 'm3', 'a1', 'a2', 'a3'].map(name => ({ name, port, key, ...jump }))
     const known = { name: 'jump', port: jumpPort ?? port, key }
     const hosts = await reach({

@@ -214,7 +214,7 @@ describe('afterwards', () => {
     const ask = (node: string, framework: string) =>
       gateChecks['tasks-kept'](kept(a1(['job']), a2), ctx, new AbortController().signal, false, {
         ...{ dropped: new Set(), held: new Set() },
-        listOverridden: () => [{ check: { ...survive, node }, affected: [framework] }],
+        listOverridden: () => [{ check: { ...survive, node }, affectedIds: [framework] }],
       })
 
     const verdicts = await Promise.all([ask('a1', 'F1'), ask('a2', 'F1'), ask('a1', 'F2')])

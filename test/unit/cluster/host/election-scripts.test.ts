@@ -79,9 +79,12 @@ test("a member's script tells which addresses of a name it has no connection wit
       bash: 'exit 127',
     },
   )
-  const { values } = parseKeyValues(output)
+  const { getValues } = parseKeyValues(output)
 
-  expect([values('address of zk2'), values('unused')]).toEqual([['192.0.2.2', '192.0.2.22', 'fd00::2'], ['192.0.2.2']])
+  expect([getValues('address of zk2'), getValues('unused')]).toEqual([
+    ['192.0.2.2', '192.0.2.22', 'fd00::2'],
+    ['192.0.2.2'],
+  ])
 })
 
 describe('a data folder', () => {

@@ -3,7 +3,11 @@ import { expect, test } from 'vitest'
 import { isRejectedByFirewall, parseFirewallRules } from '../../../../src/cluster/host/firewall-rules.ts'
 
 const isRejected = (lines: readonly string[]) =>
-  isRejectedByFirewall(parseFirewallRules(lines), 'INPUT', { from: '10.0.0.1', to: '10.0.0.2', port: 2888 })
+  isRejectedByFirewall(parseFirewallRules(lines), 'INPUT', {
+    sourceIp: '10.0.0.1',
+    destinationIp: '10.0.0.2',
+    port: 2888,
+  })
 
 const rest = 'INPUT -j REJECT --reject-with icmp-port-unreachable'
 

@@ -88,7 +88,7 @@ test.each([
   ['has failed', 'failed', [], [{ unit: 'dcos-net', isStopped: true }]],
   ['is not installed', undefined, [], []],
   ['has crashed once', 'activating', ['main'], []],
-  ['keeps crashing', 'activating', ['main', 'main'], [{ isStopped: false, exit: { count: 2 } }]],
+  ['keeps crashing', 'activating', ['main', 'main'], [{ isStopped: false, exit: { exitCount: 2 } }]],
   ['waits for other units', 'activating', ['control', 'control'], []],
 ])('a further unit that %s', (_, state, ends, failing) => {
   const host = fakeHost({ ...master, ...(state && { 'etc/systemd/system/dcos-net.service': '' }) })
@@ -119,5 +119,5 @@ test('a server without a unit runs if it listens', () => {
 
   expect(look()).toMatchObject([{ service: 'zookeeper', unit: undefined, state: 'stopped' }])
   host.prints('ss', `LISTEN 0 50 *:9 *:* users:(("java",pid=${process.pid},fd=5))\n`)
-  expect(look()).toMatchObject([{ state: 'running', takenBy: undefined, closedPort: undefined }])
+  expect(look()).toMatchObject([{ state: 'running', portHolder: undefined, closedPort: undefined }])
 })

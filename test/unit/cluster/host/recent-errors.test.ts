@@ -21,7 +21,9 @@ function runScript(entries: readonly Entry[], args: readonly string[] = []): str
 }
 
 const quotes = (entries: readonly Entry[], healthySecondsAgo = Number.POSITIVE_INFINITY, args: string[] = []) =>
-  parseRecentErrors(runScript(entries, args), healthySecondsAgo, String).map(({ count, quote }) => `${count} ${quote}`)
+  parseRecentErrors(runScript(entries, args), healthySecondsAgo, String).map(
+    ({ count, excerpt }) => `${count} ${excerpt}`,
+  )
 
 test('known faults come first, and then what repeats most', () => {
   const refused = (ago: number): Entry => [ago, `java[7]: WARN refused client 0x${ago}f`]
@@ -94,7 +96,7 @@ test('any output gives at most ten short quotes', () => {
       const found = parseRecentErrors(lines.map(parts => parts.join('')).join('\n'), 100, String)
 
       expect(found.length).toBeLessThanOrEqual(10)
-      expect(found.filter(({ quote }) => quote.length > 140)).toEqual([])
+      expect(found.filter(({ excerpt }) => excerpt.length > 140)).toEqual([])
     }),
   )
 })

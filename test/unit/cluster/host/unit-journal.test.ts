@@ -45,8 +45,8 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
     const damaged = ['Unable to load database on disk', 'java.io.EOFException']
 
     expect(read([start, logs(...probeLog)]).recentError).toBeUndefined()
-    expect(read([start, logs('Snapshotting', ...probeLog), killed]).exit?.quote).toBe('Snapshotting')
-    expect(read([start, logs(...probeLog, ...damaged), killed]).exit?.quote).toBe(damaged.join(' | '))
+    expect(read([start, logs('Snapshotting', ...probeLog), killed]).exit?.excerpt).toBe('Snapshotting')
+    expect(read([start, logs(...probeLog, ...damaged), killed]).exit?.excerpt).toBe(damaged.join(' | '))
   })
 
   test('a unit waits at the boot only for a minute, and only if it has never run', () => {
@@ -79,17 +79,17 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
       logs('hello'),
     ])
 
-    expect(exit).toMatchObject({ exitText: 'exit 1', count: 2, quote: 'two | three | four' })
+    expect(exit).toMatchObject({ exitText: 'exit 1', exitCount: 2, excerpt: 'two | three | four' })
   })
 
   test('a signal is named, and an exit with 0 is noticed by the restart', () => {
     expect(read([start, systemd(...words.exit('killed', '9/KILL'))]).exit).toMatchObject({
       exitText: 'signal KILL',
-      count: 1,
+      exitCount: 1,
     })
     expect(read([start, logs('Machine is DOWN'), restart, start]).exit).toMatchObject({
       exitText: 'exit 0',
-      quote: 'Machine is DOWN',
+      excerpt: 'Machine is DOWN',
     })
   })
 
@@ -97,7 +97,7 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
     const stop = systemd('Stopping Agent...', ...words.exit('exited', '143/n/a'), 'Stopped Agent.')
 
     expect(read([crash('a'), crash('b'), start, stop, start]).exit).toBeUndefined()
-    expect(read([crash('a'), start, stop, crash('c')]).exit).toMatchObject({ count: 1, quote: 'c' })
+    expect(read([crash('a'), start, stop, crash('c')]).exit).toMatchObject({ exitCount: 1, excerpt: 'c' })
   })
 
   test('a process that has outlived the crashes is not failing', () => {
@@ -108,27 +108,27 @@ describe.each(Object.entries(versions))('systemd %s', (_, words) => {
   test('waiting for another service does not count as crashes of the process', () => {
     const wait = [...systemd(words.start[0] ?? ''), ...logs('no ZooKeeper'), ...systemd(...words.waitFails), ...restart]
 
-    expect(read([wait, wait]).exit).toMatchObject({ count: 2, quote: 'no ZooKeeper' })
+    expect(read([wait, wait]).exit).toMatchObject({ exitCount: 2, excerpt: 'no ZooKeeper' })
     expect(read([wait, wait, start], 5).exit).toBeUndefined()
-    expect(read([wait, wait, crash('a')]).exit).toMatchObject({ count: 1, quote: 'a' })
+    expect(read([wait, wait, crash('a')]).exit).toMatchObject({ exitCount: 1, excerpt: 'a' })
   })
 
   test('an error counts if it is near the end, without its prefix and its trace', () => {
     const fatal = 'F1226 02:10:00.123456  4711 master.cpp:1655] Recovery failed'
 
-    expect(read([crash(fatal, '*** Check failure stack trace: ***')]).exit?.quote).toBe('Recovery failed')
-    expect(read([crash('ERROR harmless', ...'abcdef')]).exit?.quote).toBe('d | e | f')
+    expect(read([crash(fatal, '*** Check failure stack trace: ***')]).exit?.excerpt).toBe('Recovery failed')
+    expect(read([crash('ERROR harmless', ...'abcdef')]).exit?.excerpt).toBe('d | e | f')
   })
 
   test("of Java's exceptions, the root is quoted", () => {
     const lines = ['ConfigException: Error processing', 'Caused by: bad number', '... 3 more', 'ERROR Invalid config']
 
-    expect(read([crash(...lines, 'ERROR Exiting JVM with code 2')]).exit?.quote).toBe('Caused by: bad number')
+    expect(read([crash(...lines, 'ERROR Exiting JVM with code 2')]).exit?.excerpt).toBe('Caused by: bad number')
   })
 
   test('a long line keeps its beginning and its end', () => {
     const quote = read([crash(`EXIT with status 1: ${'Failed to recover: '.repeat(40)}no such run`, 'advice')]).exit
-      ?.quote
+      ?.excerpt
 
     expect(quote).toMatch(/^EXIT with status 1: .* … .*no such run$/)
   })
@@ -155,9 +155,9 @@ test('whatever a journal holds, the quote is short and the numbers are sound', (
   )
   fc.assert(
     fc.property(fc.array(entry, { maxLength: 40 }), entries => {
-      const { exit = { count: 1, secondsAgo: 0, quote: '' }, recentError = '' } = read([entries])
-      expect(Math.max(recentError.length, exit.quote?.length ?? 0)).toBeLessThan(320)
-      expect(exit.count).toBeGreaterThan(0)
+      const { exit = { exitCount: 1, secondsAgo: 0, excerpt: '' }, recentError = '' } = read([entries])
+      expect(Math.max(recentError.length, exit.excerpt?.length ?? 0)).toBeLessThan(320)
+      expect(exit.exitCount).toBeGreaterThan(0)
       expect(exit.secondsAgo).toBeGreaterThanOrEqual(0)
     }),
   )

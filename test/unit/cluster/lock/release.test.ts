@@ -33,7 +33,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
 
   beforeAll(async () => {
     ensemble = await startEnsemble({ members: 1, tickTime: 200, maxSessionTimeoutMs: timeoutMs })
-    session = await openZookeeperSession({ dial: ensemble.members, timeoutMs, clock: bootTimeClock })
+    session = await openZookeeperSession({ endpoints: ensemble.members, timeoutMs, clock: bootTimeClock })
     await session.create('/cluster-id', Buffer.from(worldAt(port()).file.cluster.id), 'persistent')
   })
   afterAll(async () => {
@@ -115,7 +115,7 @@ describe('a run that has finished', unless(ensembleUnavailable), () => {
 
       expect(outcome).toEqual({ run: 'finished' })
       expect(await lockedBy()).toBeUndefined()
-      expect((await readDiskLocks(ctx)).asked).toMatchObject([{ claim: undefined }])
+      expect((await readDiskLocks(ctx)).reached).toMatchObject([{ lock: undefined }])
     },
   )
 

@@ -77,9 +77,8 @@ describe('beside Java', unless(notInstalled(['java'])), () => {
     const env = { PATH: process.env.PATH, ...environment }
 
     const { stderr } = spawnSync('java', ['-XshowSettings:properties', ...words], { cwd, env, encoding: 'utf8' })
-    const ours = await readJvmSystemProperties(
-      { command: ['java', ...words], environment, isJava8: false },
-      async path => readFileSync(join(cwd, path), 'utf8'),
+    const ours = await readJvmSystemProperties({ argv: ['java', ...words], environment, isJava8: false }, async path =>
+      readFileSync(join(cwd, path), 'utf8'),
     )
 
     const theirs = [...stderr.matchAll(/^ {4}(x\.\w) = (.*)$/gm)].map(([, name, value]) => [name, value])
@@ -89,7 +88,7 @@ describe('beside Java', unless(notInstalled(['java'])), () => {
 })
 
 test('Java 8 does not know JDK_JAVA_OPTIONS', async () => {
-  const start = { command: ['java', main], environment: { JDK_JAVA_OPTIONS: '-Da=1' }, isJava8: true }
+  const start = { argv: ['java', main], environment: { JDK_JAVA_OPTIONS: '-Da=1' }, isJava8: true }
 
   expect(await readJvmSystemProperties(start, async () => '')).toEqual(new Map())
 })
@@ -98,7 +97,7 @@ test('any file of arguments is read, and ends', async () => {
   const unit = fc.constantFrom('-Da=', '"', "'", '\\', '\n', '\r', ' ', '#', '@f', 'x')
   await fc.assert(
     fc.asyncProperty(fc.string({ unit, maxLength: 200, size: 'max' }), async text => {
-      const start = { command: ['java', '-Dfirst=1', '@f'], environment: {}, isJava8: false }
+      const start = { argv: ['java', '-Dfirst=1', '@f'], environment: {}, isJava8: false }
 
       expect((await readJvmSystemProperties(start, async () => text)).get('first')).toBe('1')
     }),

@@ -17,37 +17,37 @@ const readWith = (name: string, bytes: Buffer) =>
 
 describe('the checkpoints of a real agent', () => {
   test('give its identity, its reservations and its executors', () => {
-    const { info, reserved, damaged, findExecutor } = readAgentCheckpoints(meta)
+    const { info, reservedResources, damagedFiles, findExecutor } = readAgentCheckpoints(meta)
 
     const show = (values = []) => [...values].map(([name, value]) => `${name}:${formatMesosValue(value)}`).join(';')
     expect(info).toMatchObject({ hostname: '10.77.0.21', port: 5051, id: expect.stringMatching(/-S\d$/) })
-    expect([info?.resources, info?.attributes, reserved].map(show)).toEqual([
+    expect([info?.resources, info?.attributes, reservedResources].map(show)).toEqual([
       'cpus:4;mem:2048;disk:4096;ports:[31000-31999]',
       'os:linux',
       'cpus:0.25;mem:64',
     ])
-    expect(damaged).toEqual([])
+    expect(damagedFiles).toEqual([])
     expect(findExecutor(frameworkId, 'job-1')).toEqual({ pid: expect.any(Number), containerizer: 'mesos' })
   })
 
   test.each(['executor.info', 'task.info', 'forked.pid'])('an empty %s is no damage, but loses the task', name => {
-    const { damaged, findExecutor } = readWith(name, Buffer.alloc(0))
+    const { damagedFiles, findExecutor } = readWith(name, Buffer.alloc(0))
 
-    expect([damaged, findExecutor(frameworkId, 'job-1')]).toEqual([[], undefined])
+    expect([damagedFiles, findExecutor(frameworkId, 'job-1')]).toEqual([[], undefined])
   })
 
   const messages = ['slave.info', 'framework.info', 'executor.info', 'task.info', 'resources_and_operations.state']
   test.each(messages)('%s is damaged if it is cut off', name => {
     const cut = meta.files.get(pathOf(name))?.subarray(0, -1) ?? Buffer.alloc(0)
 
-    expect(readWith(name, cut).damaged).toEqual([{ path: pathOf(name), isAlwaysFatal: false }])
+    expect(readWith(name, cut).damagedFiles).toEqual([{ path: pathOf(name), isAlwaysFatal: false }])
   })
 
   test('a status update may be cut off, but not overwritten', () => {
     const updates = meta.files.get(pathOf('task.updates')) ?? Buffer.alloc(0)
 
-    expect(readWith('task.updates', updates.subarray(0, -1)).damaged).toEqual([])
-    expect(readWith('task.updates', Buffer.from(updates).fill(0, 4, 40)).damaged).toHaveLength(1)
+    expect(readWith('task.updates', updates.subarray(0, -1)).damagedFiles).toEqual([])
+    expect(readWith('task.updates', Buffer.from(updates).fill(0, 4, 40)).damagedFiles).toHaveLength(1)
   })
 
   test('no changed byte makes the reader throw', () => {
@@ -56,7 +56,7 @@ describe('the checkpoints of a real agent', () => {
       fc.property(names, fc.nat(), fc.nat(255), (name, at, byte) => {
         const bytes = Buffer.from(meta.files.get(pathOf(name)) ?? '')
         bytes[at % bytes.length] = byte
-        return readWith(name, bytes).damaged.length <= 1
+        return readWith(name, bytes).damagedFiles.length <= 1
       }),
       { numRuns: 1000 },
     )

@@ -20,22 +20,22 @@ test.each([
   ['replicated_log_unlearned_tail.tar.gz', 'replicated_log_unlearned_tail.registry_just_after.json'],
 ])('%s has what the leader had, and the leader is asked only once', async (log, registry) => {
   expect(await findStaleRegistryEntries(await inLog(log), atLeader(registry), unasked)).toEqual({
-    lacks: [],
-    keeps: [],
+    missing: [],
+    stale: [],
   })
 })
 
 test('a log that ends before an agent was marked gone lacks that', async () => {
   const leader = atLeader('replicated_log_with_holes.registry_of_the_leader.json')
 
-  const { lacks, keeps } = await findStaleRegistryEntries(
+  const { missing, stale } = await findStaleRegistryEntries(
     await inLog('replicated_log_with_holes.tar.gz'),
     leader,
     async () => leader,
   )
 
-  expect(lacks).toContain('dba4a58b-a993-47a2-a587-0463247f015b-S1 marked gone')
-  expect(keeps).toContain('agent 10.77.0.22 (dba4a58b-a993-47a2-a587-0463247f015b-S1)')
+  expect(missing).toContain('dba4a58b-a993-47a2-a587-0463247f015b-S1 marked gone')
+  expect(stale).toContain('agent 10.77.0.22 (dba4a58b-a993-47a2-a587-0463247f015b-S1)')
 })
 
 test('what changed between the two questions is no fault of the copy, whether it has the change or not', async () => {
@@ -47,10 +47,10 @@ test('what changed between the two questions is no fault of the copy, whether it
     [copy, other],
     [other, copy],
   ] as const)
-    expect(await findStaleRegistryEntries(copy, before, async () => now)).toEqual({ lacks: [], keeps: [] })
+    expect(await findStaleRegistryEntries(copy, before, async () => now)).toEqual({ missing: [], stale: [] })
   expect(await findStaleRegistryEntries(copy, other, async () => other)).toEqual({
-    lacks: ['weight 7 of role batch'],
-    keeps: [
+    missing: ['weight 7 of role batch'],
+    stale: [
       'weight 2 of role batch',
       'weight 1.5 of role lab',
       'maintenance of 127.0.0.22 from 2026-11-21T16:19Z for 3600 s',

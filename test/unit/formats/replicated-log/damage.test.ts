@@ -132,7 +132,7 @@ describe.each([
       'CURRENT',
       manifest,
       numbered(logNumber, 'log'),
-      ...tables.map(({ number }) => numbered(number, 'ldb')),
+      ...tables.map(({ fileNumber }) => numbered(fileNumber, 'ldb')),
     ]
 
     expect(needed.length).toBeGreaterThan(3)

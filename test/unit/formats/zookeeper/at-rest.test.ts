@@ -116,7 +116,7 @@ test.each(['beside the snapshots', 'in a folder of their own'])(
     const isBeside = where.startsWith('beside')
     if (isBeside) execFileSync('sh', ['-c', 'mv transactions/version-2/* snapshot/version-2'], { cwd: root })
     const [dataDir, dataLogDir] = [join(root, 'snapshot'), join(root, isBeside ? 'snapshot' : 'transactions')]
-    const server = { unit: '', port: 2181, dataDir, dataLogDir, root: dataDir, logRoot: dataLogDir }
+    const server = { unit: '', port: 2181, dataDir, dataLogDir, root: dataDir, logDataFolder: dataLogDir }
     const files = () => readdirSync(root, { recursive: true }).toSorted()
     const before = files()
 

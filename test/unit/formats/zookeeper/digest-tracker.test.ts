@@ -4,7 +4,7 @@ import { DigestTracker } from '../../../../src/formats/zookeeper/digest-tracker.
 import type { Transaction } from '../../../../src/formats/zookeeper/transaction.ts'
 
 const changes = {
-  write: { kind: 'multi', changes: [] },
+  write: { kind: 'multi', subChanges: [] },
   session: { kind: 'createSession', timeoutMs: 1 },
   error: { kind: 'error' },
 } as const
@@ -18,7 +18,7 @@ const toTransaction = ([kind, zxid, tree]: Logged): Transaction => ({
   time: 0,
   change: changes[kind],
   digest: tree === undefined ? null : { version: 2, tree },
-  since35: true,
+  isZk35Plus: true,
 })
 
 const [sealed, elected] = [0x1_0000_0005n, 0x2_0000_0001n]
@@ -35,7 +35,7 @@ test.each<[string, string, readonly Logged[]]>([
   ['unknown', 'a new leader begins with a write', [tied, ['error', elected], ['write', elected + 1n, 8n]]],
   ['none', 'digests are switched off', [['write', sealed], ['write', sealed + 1n]]],
 ])('%s if %s', (verdict, _, records) => {
-  const trail = new DigestTracker({ zxid: sealed, tree: 7n })
+  const trail = new DigestTracker({ zxid: sealed, digest: 7n })
 
   for (const record of records) trail.see(toTransaction(record))
 

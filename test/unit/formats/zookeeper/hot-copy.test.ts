@@ -46,7 +46,7 @@ test.each(['3.4.14-hot-partial-snapshot', '3.4.14-hot', '3.4.14-stopped', '3.4.1
     expect(contents).toMatchObject({
       exactAt: zxid,
       lastZxid: zxid,
-      records: wanted.summary.txnsReplayed,
+      transactionCount: wanted.summary.txnsReplayed,
       hasGap: false,
     })
     const file = join(scratch(), 'files.tar')
@@ -73,7 +73,7 @@ describe('a young server, whose transactions are all in its logs', () => {
     const zxid = BigInt(wanted.summary.zxid)
     for (const fuzzEnd of [0n, zxid, 'at rest'] as const)
       expect(await decodeZookeeperArchive(inPieces(archive), { fuzzEnd })).toMatchObject({
-        snapshotZxid: 0n,
+        snapshotStartZxid: 0n,
         znodesInLogs: wanted.znodes.length,
         exactAt: zxid,
         lastZxid: zxid,
@@ -101,7 +101,7 @@ describe('a young server, whose transactions are all in its logs', () => {
 
     const moments = await readTransactionTimeline(files, { fuzzEnd: 0x20000028fn, upTo: undefined, timeMs: undefined })
 
-    expect(moments).toMatchObject({ earliest: 0x100000001n, lastZxid: 0x20000028fn })
+    expect(moments).toMatchObject({ earliestZxid: 0x100000001n, lastZxid: 0x20000028fn })
     expect(await rebuildAndVerifyZookeeperTree(files, { upTo: 0x100000001n })).toMatchObject({
       claim: 'exact',
       transactions: 1,
@@ -211,11 +211,11 @@ test('an archive whose logs do not reach what the member had applied is not exac
 test('what is in a whole archive is known once all of it was read', async () => {
   const { archive } = await hotCopy(unpackedFixture('3.4.14-small'))
   expect(await decodeZookeeperArchive(inPieces(archive), { fuzzEnd })).toMatchObject({
-    snapshotZxid: 0x20000024fn,
+    snapshotStartZxid: 0x20000024fn,
     firstZxid: 0x200000250n,
     lastZxid: 0x20000028fn,
     exactAt: 0x20000028fn,
-    records: 64,
+    transactionCount: 64,
     notes: [],
   })
 })

@@ -150,7 +150,7 @@ async function someLogEndsBare(files: ReadonlyMap<string, Buffer>): Promise<bool
   const ends = await Promise.all(
     logs.map(async ([, bytes]) => (await drain(decodeTransactionLog(writtenOver(bytes, 701)))).at(-1)),
   )
-  return ends.some(last => last?.kind === 'end' && last.end.kind === 'bare-end')
+  return ends.some(last => last?.kind === 'end' && last.logEnd.kind === 'bare-end')
 }
 
 test('every prefix of a snapshot is damaged, at a place within it', async () => {
@@ -170,7 +170,7 @@ test('bytes that are no log end without a record', async () => {
   await fc.assert(
     fc.asyncProperty(fc.uint8Array({ maxLength: 300 }), async bytes => {
       const parts = await drain(decodeTransactionLog(writtenOver(bytes, 7)))
-      expect(parts).toMatchObject([{ kind: 'end', end: { kind: 'no-header' } }])
+      expect(parts).toMatchObject([{ kind: 'end', logEnd: { kind: 'no-header' } }])
     }),
   )
 })

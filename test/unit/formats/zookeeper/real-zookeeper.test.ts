@@ -85,7 +85,7 @@ test.each(['US-ASCII', 'ISO-8859-1'])(
     const server = await startZookeeper(root, [`-Dfile.encoding=${encoding}`])
     try {
       const pipe = await openBatchClient({
-        dial: [{ name: 'scratch', connect: within => dialLoopback(server.port, within) }],
+        endpoints: [{ name: 'scratch', connect: within => dialLoopback(server.port, within) }],
         timeoutMs: 10_000,
       })
       for (const name of ['/\u00e9t\u00e9', '/\u65e5\u672c', '/plain'])

@@ -44,7 +44,7 @@ const options: RestoreSnapshotOptions = {
     { path: '/dcosctl/claim', data: Buffer.from('whose'), children: 0 },
   ],
   now: 1_700_000_000_000,
-  marks: 'containers-and-ttl',
+  supportedKinds: 'containers-and-ttl',
 }
 
 const proven = async (files: ZookeeperDataFiles): Promise<InspectedZookeeperState> => {
@@ -105,11 +105,11 @@ describe.each(wholeNames.filter(name => /stopped|quirks|pzxid|3.8.0-hot$/.test(n
 test('containers and TTL nodes become persistent for a server that does not know them, and are counted', async () => {
   const files = await openFolderOrArchive(fixture('3.8.0-stopped'))
   const { state } = await proven(files)
-  const { containers, ttl } = (await measureRestoreSnapshot(state)).leftOut
+  const { containerCount, ttlZnodeCount } = (await measureRestoreSnapshot(state)).znodeCounts
 
-  const tree = await treeOf(await imageOf(files, { marks: 'none' }))
+  const tree = await treeOf(await imageOf(files, { supportedKinds: 'none' }))
 
-  expect(Math.min(containers, ttl)).toBeGreaterThan(0)
+  expect(Math.min(containerCount, ttlZnodeCount)).toBeGreaterThan(0)
   expect([...tree.znodes.values()].filter(({ ephemeralOwner }) => ephemeralOwner !== 0n)).toEqual([])
 })
 
@@ -165,7 +165,7 @@ test(
     // Some znodes may only be read by others.
     const server = await startZookeeper(root, ['-Dzookeeper.skipACL=yes', '-Dzookeeper.extendedTypesEnabled=true'])
     onTestFinished(() => server.stop())
-    const pipe = await openBatchClient({ dial: [dialOf(server.port)], timeoutMs: 10_000 })
+    const pipe = await openBatchClient({ endpoints: [dialOf(server.port)], timeoutMs: 10_000 })
     onTestFinished(() => pipe.close())
     const served: string[] = []
 

@@ -17,11 +17,11 @@ test.each<[string, TxnBody, string, number]>([
   ['the largest shrank', set('/first', 1), '/second', 20_000],
   [
     'the largest was deleted',
-    { kind: 'multi', changes: [{ kind: 'delete', path: span('/first') }] },
+    { kind: 'multi', subChanges: [{ kind: 'delete', path: span('/first') }] },
     '/second',
     20_000,
   ],
-  ['a multi failed', { kind: 'multi', changes: [set('/small', 700_000), { kind: 'error' }] }, '/first', 600_000],
+  ['a multi failed', { kind: 'multi', subChanges: [set('/small', 700_000), { kind: 'error' }] }, '/first', 600_000],
 ])('the largest znode is found after %s', (_what, change, key, bytes) => {
   const sizes = new LargestZnodeTracker()
   for (const [path, dataBytes] of Object.entries({ '/first': 600_000, '/second': 20_000, '/other': 9, '/small': 5 }))
@@ -29,5 +29,5 @@ test.each<[string, TxnBody, string, number]>([
 
   sizes.apply(change)
 
-  expect(sizes.largest).toEqual({ key, bytes })
+  expect(sizes.largest).toEqual({ key, dataBytes: bytes })
 })

@@ -66,7 +66,7 @@ test('it can be encrypted for somebody else, who must have an age key', async ()
 test('the list says what was removed, and why something is missing', () => {
   const list = formatArchiveContents([
     { name: 'm1/dcos-marathon.log', text: 'x'.repeat(2048), countByKind: new Map([['token', 2]]) },
-    { name: 'm2/mesos.json', text: '', countByKind: new Map(), problem: 'm2 is down' },
+    { name: 'm2/mesos.json', text: '', countByKind: new Map(), collectionError: 'm2 is down' },
   ])
   expect(list).toMatch(/^m1\/dcos-marathon\.log +2\.0 KiB +removed: token \(2 times\)$/m)
   expect(list).toMatch(/^m2\/mesos\.json +0 B +m2 is down$/m)

@@ -39,7 +39,7 @@ const cluster = clusterOf(
 
 function located(text: string) {
   const found = parseYamlWithLocations(text)
-  if ('mistakes' in found) throw new Error(found.mistakes.map(({ says }) => says).join('; '))
+  if ('problems' in found) throw new Error(found.problems.map(({ says }) => says).join('; '))
   return { file: 'app.json', ...found }
 }
 
@@ -368,7 +368,7 @@ test('an exception counts for its rule, and for the apps in its group alone', ()
 
 const fixed = (file: string, text: string): string | undefined => {
   const source = parseDefinitions(file, text)
-  if ('mistakes' in source) throw new Error(source.mistakes[0]?.says)
+  if ('problems' in source) throw new Error(source.problems[0]?.says)
   return applyLintFixes(
     { file, text, encoding: 'utf-8', ...source },
     lintDefinitions({ file, ...source }, noLintExceptions).fixes,
@@ -425,7 +425,7 @@ test('no definition, however odd, breaks a rule', () => {
     fc.property(definition, value => {
       const text = JSON.stringify(value) ?? 'null'
       const seen = parseYamlWithLocations(text)
-      if (!('mistakes' in seen)) lintDefinitions({ file: 'f', ...seen }, noLintExceptions, cluster)
+      if (!('problems' in seen)) lintDefinitions({ file: 'f', ...seen }, noLintExceptions, cluster)
     }),
     { numRuns: 500 },
   )

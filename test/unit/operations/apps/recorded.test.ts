@@ -84,7 +84,7 @@ test('an exported definition is the same as the one that runs', () => {
 
 function findingsOf(sent: unknown, settings?: MarathonSettings) {
   const located = parseJsonWithLocations(JSON.stringify(sent, null, 2))
-  if ('mistakes' in located) throw new Error('no JSON')
+  if ('problems' in located) throw new Error('no JSON')
   return lintDefinitions(
     { file: 'file', ...located },
     noLintExceptions,

@@ -205,7 +205,7 @@ test('what nobody has time to measure can be deleted all the same', () => {
   const variables = getMeasureVariables({ packages: 0, containers: 86400, journal: 2592000, snapshots: 3 })
   const { stdout } = node.run(measureDisksScript, { ...variables, seconds: 0 })
 
-  expect(parseNodeDisks(stdout).deletable.get('packages')).toMatchObject([{ bytes: 0 }, { bytes: 0 }])
+  expect(parseNodeDisks(stdout).itemsByKind.get('packages')).toMatchObject([{ bytes: 0 }, { bytes: 0 }])
 })
 
 test('a node can neither spoil the plan for the others, nor fill the list of disks', () => {
@@ -216,7 +216,7 @@ test('a node can neither spoil the plan for the others, nor fill the list of dis
   const seen = parseNodeDisks(`${disks}disk\tx\t1\t/\n${items}end\n`)
 
   expect(seen.disks.length).toBeLessThan(20)
-  expect(seen.deletable.get('packages')).toEqual([{ identity: 'x', name: 'good', bytes: 1 }])
+  expect(seen.itemsByKind.get('packages')).toEqual([{ identity: 'x', name: 'good', bytes: 1 }])
 })
 
 test.runIf(process.getuid?.() === 0)('root deletes nothing in a folder that others can write to', async () => {
@@ -243,9 +243,9 @@ test.each([
   ])
   const host = async (name: string): Promise<Host> => ({
     ...node(name).host,
-    run: async (_script, { maxBytes = Number.POSITIVE_INFINITY }) => {
+    run: async (_script, { maxOutputBytes = Number.POSITIVE_INFINITY }) => {
       const said = answers.get(name) ?? ''
-      if (said.length > maxBytes) throw new Error(`more than ${maxBytes} bytes`)
+      if (said.length > maxOutputBytes) throw new Error(`more than ${maxOutputBytes} bytes`)
       return { exit: 0, stdout: said, stderr: '' }
     },
   })

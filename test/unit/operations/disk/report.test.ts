@@ -75,7 +75,7 @@ test('it prints the fullest disk first, its biggest things, and the plan', async
 test("what can't be measured in time is named first", () => {
   const { disks } = parseNodeDisks('use\t10\t5\t/\tlogs\t9\nuse\t10\t5\t/\tpersistent volumes\t\nend')
   expect(
-    formatDiskReport(buildDiskReport({ nodes: [{ node: 'a1', disks, deletable: new Map() }] }, [], now), false),
+    formatDiskReport(buildDiskReport({ nodes: [{ node: 'a1', disks, itemsByKind: new Map() }] }, [], now), false),
   ).toContain('persistent volumes (too')
 })
 

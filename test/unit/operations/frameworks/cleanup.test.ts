@@ -33,7 +33,7 @@ const kafka: FrameworkSummary = {
 const seen = (framework: FrameworkSummary, unreadable: readonly string[] = []) => ({
   frameworks: [framework],
   agentsAway: 0,
-  znodes: { unreadable, upTo: 1n },
+  znodes: { unreadable, lastZxid: 1n },
 })
 
 describe('frameworks cleanup', () => {

@@ -109,7 +109,7 @@ test('the table fits 80 columns, leaves out what is clean, and says what to do',
   fake.agent('a1').reserved = reservedFor('es', ['volume-1', 'volume-2'])
   const frameworks = await seen(fake, [znodesOf('kafka')])
 
-  const text = formatFrameworkList({ frameworks, agentsAway: 1, znodes: { unreadable: [], upTo: 1n } }, false)
+  const text = formatFrameworkList({ frameworks, agentsAway: 1, znodes: { unreadable: [], lastZxid: 1n } }, false)
 
   expect(text.split('\n').filter(line => line.length > 80)).toEqual([])
   expect(`\n${text}\n`).toMatchInlineSnapshot(`

@@ -50,7 +50,7 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
   })
   async function actionFor(name: string): Promise<Extract<Action, { do: 'delete-service-znodes' }>> {
     const { znodes } = await discoverFrameworks(ctx)
-    const upTo = `0x${znodes.upTo.toString(16)}`
+    const upTo = `0x${znodes.lastZxid.toString(16)}`
     return { do: 'delete-service-znodes', framework: name, path: `/dcos-service-${name}`, upTo }
   }
 

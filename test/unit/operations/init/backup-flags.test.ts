@@ -34,7 +34,7 @@ const dcos = {
   masters: [{ name: 'm1', address: '192.0.2.1' }],
   agents: [],
   access,
-  jumpMaster: undefined,
+  jumpMasterAddress: undefined,
 }
 const member = { name: 'zk1', address: '192.0.2.1', runAs: 'zookeeper', config: '/etc/zoo.cfg', dataDir: '/data' }
 const ensemble = { members: [{ ...member, clientPort: 2181 }], access }

@@ -45,7 +45,7 @@ test('the cluster file gets absolute paths, and no password', unless(notInstalle
   const found = await serverWith('secureClientPort=2281').discover(true)
   const parts = formatEnsembleClusterFile(found, '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0')
 
-  await writeClusterFile(path, parts, { schema: 'x', zookeeper: await parseZookeeperSecurityFlags(flags) })
+  await writeClusterFile(path, parts, { schemaPath: 'x', zookeeper: await parseZookeeperSecurityFlags(flags) })
 
   const text = readFileSync(path, 'utf8')
   expect(parseClusterFile(text)).toMatchObject({

@@ -90,7 +90,7 @@ describe('what keeps a1 from going down', () => {
     countByAgentId: new Map(['a1', 'a2', 'a3'].map(id => [id, 1])),
     wantedCount: 3,
     healthyCount: 3,
-    minimumCount: undefined,
+    minHealthyCount: undefined,
     hasLocalVolume: false,
   }
   const single = { countByAgentId: new Map([['a1', 1]]), wantedCount: 1, healthyCount: 1 }
@@ -105,31 +105,33 @@ describe('what keeps a1 from going down', () => {
   })
 
   test('a lower capacity is used, and kept', () => {
-    expect(obstacle({ minimumCount: 1 }, ['a2'])).toBeUndefined()
-    expect(obstacle({ minimumCount: 2 }, ['a2'])).toBeDefined()
-    expect(obstacle({ minimumCount: 3 })).toContain('keeps 2 of the 3')
+    expect(obstacle({ minHealthyCount: 1 }, ['a2'])).toBeUndefined()
+    expect(obstacle({ minHealthyCount: 2 }, ['a2'])).toBeDefined()
+    expect(obstacle({ minHealthyCount: 3 })).toContain('keeps 2 of the 3')
   })
 
   test('the last instance needs an acceptance, also at a capacity of 0', () => {
-    expect(obstacle({ ...single, minimumCount: 0 })).toContain('last healthy instance')
+    expect(obstacle({ ...single, minHealthyCount: 0 })).toContain('last healthy instance')
     expect(obstacle({ ...single, hasLocalVolume: true })).toContain('local volume')
     expect(obstacle(single, [], { accepted: ['/web'] })).toBeUndefined()
   })
 
   test('an accepted loss of capacity does not cover the last instance', () => {
     const tolerance = { accepted: ['/web'], mustServe: ['/web'] }
-    expect(obstacle({ minimumCount: 3 }, [], tolerance)).toBeUndefined()
-    expect(obstacle({ minimumCount: 3, countByAgentId: new Map([['a1', 3]]) }, [], tolerance)).toContain('last healthy')
+    expect(obstacle({ minHealthyCount: 3 }, [], tolerance)).toBeUndefined()
+    expect(obstacle({ minHealthyCount: 3, countByAgentId: new Map([['a1', 3]]) }, [], tolerance)).toContain(
+      'last healthy',
+    )
   })
 
   test('an acceptance covers one agent at a time', () => {
-    expect(obstacle({ minimumCount: 3 }, ['a2'], { accepted: ['/web'] })).toContain('on another agent')
+    expect(obstacle({ minHealthyCount: 3 }, ['a2'], { accepted: ['/web'] })).toContain('on another agent')
   })
 
   test('of other frameworks, only an SDK service brings its tasks back', () => {
     expect(obstacle({ isApp: false })).toContain('loses 1 task')
-    expect(obstacle({ isApp: false, scheduler: '/kafka' })).toBeUndefined()
-    expect(obstacle({ isApp: false, scheduler: '/kafka' }, ['a2'])).toContain('on another agent')
+    expect(obstacle({ isApp: false, schedulerAppId: '/kafka' })).toBeUndefined()
+    expect(obstacle({ isApp: false, schedulerAppId: '/kafka' }, ['a2'])).toContain('on another agent')
   })
 })
 
@@ -413,7 +415,7 @@ describe('a reboot', () => {
       run: 'r1',
       part: 'agents/a1/reboot',
       attempt: 1,
-      repairs: false,
+      mayRepair: false,
       token: 1,
       signal,
       log() {},

@@ -101,7 +101,7 @@ test('a server that says nothing is given up, and one that sends slowly is not',
     sendSmallRequest(
       new URL(path, url),
       { method: 'GET', timeoutMs: 60_000, answerTimeoutMs, isFromServer: () => true },
-      { environment: {}, warn: () => {} },
+      { env: {}, warn: () => {} },
     )
 
   await expect(get('/silent', 10)).rejects.toThrow('no answer within 0.01 s')

@@ -52,7 +52,7 @@ async function installation(layout: 'link' | 'folder', programs: Record<string, 
   const real = layout === 'link' ? join(opt, topOf('3.8.6')) : home
   writeFiles(real, { ...Object.fromEntries(programsOf('3.8.6').map(name => [name, '3.8.6'])), ...kept })
   if (layout === 'link') symlinkSync(topOf('3.8.6'), home)
-  const found = { home, realFolder: real, isLink: layout === 'link', madeBy: 'script', ownJars: [] } as const
+  const found = { home, realHome: real, isSymlink: layout === 'link', madeBy: 'script', ownJars: [] } as const
   const forth = planProgramSwitch({ node: 'zk1', version: '3.8.6', installation: found }, '3.9.5')
   const back = { ...forth, from: forth.to, to: forth.from }
   const archive = await archiveOf('3.9.5')
@@ -65,20 +65,23 @@ async function installation(layout: 'link' | 'folder', programs: Record<string, 
     forth,
     /** From whichever version the link names now. Returns the rollback. */
     async upgrade(from: string, to: string) {
-      const now = { ...found, realFolder: realpathSync(home) }
+      const now = { ...found, realHome: realpathSync(home) }
       const programs = planProgramSwitch({ node: 'zk1', version: from, installation: now }, to)
       const { source, sha512 } = await archiveOf(to)
       const switchBy = (each: ProgramSwitch) => expect(sh(buildSwitchScript(each))).toEqual(ok)
-      expect(sh(buildUnpackScript(programs, [], { archive: source, sha512 }))).toMatchObject({
+      expect(sh(buildUnpackScript(programs, [], { archivePath: source, sha512 }))).toMatchObject({
         exit: 0,
       })
       switchBy(programs)
       return () => switchBy({ ...programs, from: programs.to, to: programs.from })
     },
     check: (paths = keptPaths) => sh(buildCheckProgramsScript(forth, paths)),
-    unpack: (sha512 = archive.sha512) => sh(buildUnpackScript(forth, keptPaths, { archive: archive.source, sha512 })),
+    unpack: (sha512 = archive.sha512) =>
+      sh(buildUnpackScript(forth, keptPaths, { archivePath: archive.source, sha512 })),
     rehearse: () =>
-      sh(buildUnpackScript(forth, keptPaths, { archive: archive.source, sha512: archive.sha512, isRehearsal: true })),
+      sh(
+        buildUnpackScript(forth, keptPaths, { archivePath: archive.source, sha512: archive.sha512, isRehearsal: true }),
+      ),
     switchTo(version: string, variables = {}) {
       const programs = version === '3.9.5' ? forth : back
       return sh(buildSwitchScript(programs), variables)

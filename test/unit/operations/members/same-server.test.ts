@@ -29,17 +29,9 @@ test.each([
 })
 
 test("options hold no secret, and none that Apache's scripts set by themselves", () => {
-  const command = [
-    'java',
-    '-Dzookeeper.log.dir=/x',
-    '-cp',
-    'a.jar',
-    '-Xmx1000m',
-    '-Dssl.keyStore.password=sesame',
-    'Main',
-  ]
+  const argv = ['java', '-Dzookeeper.log.dir=/x', '-cp', 'a.jar', '-Xmx1000m', '-Dssl.keyStore.password=sesame', 'Main']
 
-  expect(listJvmOptions({ command, environment: { JAVA_TOOL_OPTIONS: '-Da=b' } })).toEqual([
+  expect(listJvmOptions({ argv, environment: { JAVA_TOOL_OPTIONS: '-Da=b' } })).toEqual([
     expect.stringMatching(/^-Dssl.keyStore.password=\*\*\*\w{3}$/),
     '-Da=b',
   ])
@@ -60,10 +52,10 @@ test('a lost option pauses an upgrade until it was accepted on one member, and a
   }
   const ctx = { ...real, hosts: { ...real.hosts, host } }
   const { signal } = new AbortController()
-  const ask = (onlyReports: boolean, run = 'r', affected: readonly string[] = []) =>
+  const ask = (onlyReports: boolean, run = 'r', affectedIds: readonly string[] = []) =>
     sameServerCheck({ ask: 'same-server', node: 'zk1', onlyReports }, ctx, signal, false, {
       ...{ run, dropped: new Set(), held: new Set() },
-      listOverridden: () => [{ check: { ask: 'same-server' }, affected }],
+      listOverridden: () => [{ check: { ask: 'same-server' }, affectedIds }],
     })
   member(1).process = { ...usualProcess, words: usualProcess.words.toSpliced(1, 0, '-Da=b') }
   await noteServerTraits(ctx, 'zk1', { run: 'r', part: 'p', attempt: 1, token: 1, signal, log: expect.unreachable })

@@ -39,7 +39,7 @@ async function unit({ listens = true } = {}) {
     unit: 'zk.service',
     user: userInfo().username,
     config: join(folder, 'zoo.cfg'),
-    port: listens ? (listener.address() as AddressInfo).port : 1,
+    clientPort: listens ? (listener.address() as AddressInfo).port : 1,
   }
   const sh = shellWith({
     systemctl: `echo "$*" >>${folder}/calls; [ "$1" != show ] || echo "MainPID=$(wc -l <${folder}/calls)"`,

@@ -24,9 +24,9 @@ const sh = (script: string, ...args: string[]) =>
 describe('the next start of a unit', () => {
   const exec = (setting: string, line: string) =>
     `${setting}={ path=${line.split(' ')[0]} ; argv[]=${line} ; ignore_errors=no ; }`
-  const factsOf = (shown: readonly string[], files = '', environmentFiles: Record<string, string> = {}) => ({
+  const factsOf = (shown: readonly string[], unitText = '', environmentFiles: Record<string, string> = {}) => ({
     unit: parseShownUnits([...shown, 'Id=zk.service', 'LoadState=loaded'].join('\n'))[0] ?? expect.unreachable(),
-    ...{ files, systemdVersion: 252, defaults: [['A', 'default']] as const },
+    ...{ unitText, systemdVersion: 252, defaultEnvironment: [['A', 'default']] as const },
     readEnvironmentFiles: (path: string) => (path in environmentFiles ? [environmentFiles[path] ?? ''] : []),
   })
 
@@ -37,7 +37,7 @@ describe('the next start of a unit', () => {
       'WorkingDirectory=/usr',
       'UMask=23',
     ]
-    const { start } = describeStartByUnit(
+    const { startCommand } = describeStartByUnit(
       factsOf(
         [...shown, exec('ExecStart', '/bin/sh -c printenv A B PWD; umask')],
         "ExecStart=/bin/sh -c 'printenv A B PWD; umask'",
@@ -47,7 +47,7 @@ describe('the next start of a unit', () => {
       ),
     )
 
-    expect(sh(start.script)).toBe("unit\nit's `id`\n/usr\n0027\n")
+    expect(sh(startCommand.script)).toBe("unit\nit's `id`\n/usr\n0027\n")
   })
 
   test('runs its conditions and earlier commands first, as root only where systemd does', () => {
@@ -57,11 +57,11 @@ describe('the next start of a unit', () => {
       exec('ExecStart', '/bin/c'),
       'Type=forking',
     ]
-    const { before, start, kind } = describeStartByUnit(
+    const { before, startCommand, kind } = describeStartByUnit(
       factsOf(shown, 'ConditionPathExists=!/usr\nExecStartPre=+/bin/b'),
     )
 
-    expect([kind, ...[...before, start].map(({ isPrivileged }) => isPrivileged)]).toEqual([
+    expect([kind, ...[...before, startCommand].map(({ isPrivileged }) => isPrivileged)]).toEqual([
       'daemon',
       true,
       false,
@@ -91,8 +91,8 @@ describe('the next start of a unit', () => {
     expect(findWhyUnitDoesNotStart(factsOf(['LoadState=masked']))).toContain('zk.service is masked')
     expect(findWhyUnitDoesNotStart(factsOf(['EnvironmentFiles=/env (ignore_errors=no)']))).toContain('needs /env')
     expect(findWhyUnitDoesNotStart(factsOf(['EnvironmentFiles=/env (ignore_errors=yes)']))).toBeUndefined()
-    expect(findSettingNotImitated({ files: 'RootDirectory=/jail' })).toBe('RootDirectory')
-    expect(findSettingNotImitated({ files: 'DynamicUser=no' })).toBeUndefined()
+    expect(findSettingNotImitated({ unitText: 'RootDirectory=/jail' })).toBe('RootDirectory')
+    expect(findSettingNotImitated({ unitText: 'DynamicUser=no' })).toBeUndefined()
   })
 })
 
@@ -124,8 +124,8 @@ test('the memory limit leaves room for the live server', () => {
   const room = (available: number, isAllTouched = false) =>
     measureSpace(`${available * gib} ${8 * gib} ${99 * gib} 9000 1000`, false, isAllTouched)
 
-  expect(room(4)).toEqual({ memoryLimitBytes: 3.5 * 1024 * gib, shortage: undefined })
-  expect(room(4, true).shortage).toContain('of memory available')
+  expect(room(4)).toEqual({ memoryLimitBytes: 3.5 * 1024 * gib, shortageMessage: undefined })
+  expect(room(4, true).shortageMessage).toContain('of memory available')
   expect(room(100).memoryLimitBytes).toBeLessThan(17 * 1024 * gib)
 })
 
@@ -201,7 +201,7 @@ test('a server must not go back to loopback with a port that the others reach no
 })
 
 test('one failure pauses the run, and an override covers only the members that had failed', () => {
-  const passed = { node: 'zk1', kind: 'passed', notTried: ['its tree (too large)'] } as const
+  const passed = { node: 'zk1', kind: 'passed', untried: ['its tree (too large)'] } as const
   const leftOut = { node: 'zk2', kind: 'left-out', reason: 'it has no ip' } as const
 
   expect(judgeTrials([passed, leftOut])).toMatchObject({

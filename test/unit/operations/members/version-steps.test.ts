@@ -58,7 +58,7 @@ test('a downgrade is refused, whatever is accepted', () => {
 })
 
 function needs(version: string, to: string, facts: Partial<ServerFacts> = {}, settings: Record<string, string> = {}) {
-  const usual = { portsOfOthers: [22], hasSnapshot: true, mayUseDigestMd5: false, hasHeapLimit: true }
+  const usual = { portsOfOtherPrograms: [22], hasSnapshot: true, mayUseDigestMd5: false, hasHeapLimit: true }
   return findVersionStepNeeds({ ...usual, version, getSetting: name => settings[name], ...facts }, to)
 }
 
@@ -66,20 +66,23 @@ describe('from 3.4', () => {
   const whitelist = expect.stringMatching(/^4lw.commands.whitelist=.*mntr.*srvr/)
 
   test('monitoring keeps working, and no port is opened', () => {
-    expect(needs('3.4.14', '3.5.10')).toMatchObject({ lines: [whitelist, 'admin.enableServer=false'], problems: [] })
+    expect(needs('3.4.14', '3.5.10')).toMatchObject({
+      settingLines: [whitelist, 'admin.enableServer=false'],
+      problems: [],
+    })
   })
 
   test('logs without a snapshot are trusted', () => {
-    expect(needs('3.4.14', '3.5.10', { hasSnapshot: false }).lines).toContain('snapshot.trust.empty=true')
-    expect(needs('3.4.14', '3.5.10', {}, { 'snapshot.trust.empty': 'true' }).lines).toContain(
+    expect(needs('3.4.14', '3.5.10', { hasSnapshot: false }).settingLines).toContain('snapshot.trust.empty=true')
+    expect(needs('3.4.14', '3.5.10', {}, { 'snapshot.trust.empty': 'true' }).settingLines).toContain(
       'snapshot.trust.empty=true',
     )
-    expect(needs('3.5.10', '3.8.6', { hasSnapshot: false }).lines).toEqual([])
+    expect(needs('3.5.10', '3.8.6', { hasSnapshot: false }).settingLines).toEqual([])
   })
 
   test("the operator's settings stay", () => {
     expect(
-      needs('3.4.14', '3.5.10', {}, { '4lw.commands.whitelist': 'srvr', 'admin.serverPort': '9090' }).lines,
+      needs('3.4.14', '3.5.10', {}, { '4lw.commands.whitelist': 'srvr', 'admin.serverPort': '9090' }).settingLines,
     ).toEqual([])
   })
 
@@ -90,23 +93,26 @@ describe('from 3.4', () => {
 })
 
 test('the AdminServer is turned off if its port is taken, unless the operator has chosen that port', () => {
-  const taken = { portsOfOthers: [8080] }
+  const taken = { portsOfOtherPrograms: [8080] }
 
-  expect(needs('3.8.6', '3.9.5', taken)).toMatchObject({ lines: ['admin.enableServer=false'], problems: [] })
-  expect(needs('3.8.6', '3.9.5', taken, { 'admin.enableServer': 'false' })).toMatchObject({ lines: [], problems: [] })
-  expect(needs('3.8.6', '3.9.5', taken, { 'admin.serverPort': '8080' }).lines).toEqual([])
+  expect(needs('3.8.6', '3.9.5', taken)).toMatchObject({ settingLines: ['admin.enableServer=false'], problems: [] })
+  expect(needs('3.8.6', '3.9.5', taken, { 'admin.enableServer': 'false' })).toMatchObject({
+    settingLines: [],
+    problems: [],
+  })
+  expect(needs('3.8.6', '3.9.5', taken, { 'admin.serverPort': '8080' }).settingLines).toEqual([])
 })
 
 test('fips-mode is turned off for DIGEST-MD5, and for the check of host names', () => {
   const digest = { mayUseDigestMd5: true }
 
-  expect(needs('3.8.6', '3.9.5', digest).lines).toEqual(['fips-mode=false'])
-  expect(needs('3.9.5', '3.9.6', digest).lines).toEqual(['fips-mode=false'])
-  expect(needs('3.9.2', '3.9.5', digest).lines).toEqual(['fips-mode=false'])
-  expect(needs('3.8.6', '3.9.5', {}, { sslQuorum: 'true' }).lines).toEqual(['fips-mode=false'])
-  expect(needs('3.5.10', '3.8.6', digest).lines).toEqual([])
+  expect(needs('3.8.6', '3.9.5', digest).settingLines).toEqual(['fips-mode=false'])
+  expect(needs('3.9.5', '3.9.6', digest).settingLines).toEqual(['fips-mode=false'])
+  expect(needs('3.9.2', '3.9.5', digest).settingLines).toEqual(['fips-mode=false'])
+  expect(needs('3.8.6', '3.9.5', {}, { sslQuorum: 'true' }).settingLines).toEqual(['fips-mode=false'])
+  expect(needs('3.5.10', '3.8.6', digest).settingLines).toEqual([])
   expect(needs('3.8.6', '3.9.5', digest, { 'fips-mode': 'true' })).toMatchObject({
-    lines: [],
+    settingLines: [],
     problems: [expect.stringContaining('DIGEST-MD5')],
   })
 })
@@ -133,10 +139,8 @@ test.each([
   ['/opt/zk/lib/zookeeper-3.8.6.jar:/opt/zk/lib/slf4j-api-2.0.13.jar', { home: '/opt/zk', madeBy: 'hand' }],
   ['/etc/zookeeper/conf:/usr/share/java/zookeeper.jar', undefined],
 ])('the class path %s', (classPath, expected) => {
-  expect(readClassPath({ command: ['java', '-cp', classPath, 'Main'], folder: '/srv/zk' })).toEqual(expected)
-  expect(readClassPath({ command: ['java', 'Main'], classPathVariable: classPath, folder: '/srv/zk' })).toEqual(
-    expected,
-  )
+  expect(readClassPath({ argv: ['java', '-cp', classPath, 'Main'], cwd: '/srv/zk' })).toEqual(expected)
+  expect(readClassPath({ argv: ['java', 'Main'], classPathVariable: classPath, cwd: '/srv/zk' })).toEqual(expected)
 })
 
 describe('an older version', () => {

@@ -36,7 +36,7 @@ test("Marathon's current apps and tasks are found, but no deleted ones or old ve
   expect(await summarizeZookeeperTree({ parentsFirst: () => [znodes] } as never)).toEqual({
     clusterId: 'ours',
     marathonFrameworkId: `${uuid}-0001`,
-    apps: ['/shop/web'],
+    appIds: ['/shop/web'],
     tasks: new Set([taskId]),
   })
 })

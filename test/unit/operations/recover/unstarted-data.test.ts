@@ -17,7 +17,7 @@ async function readLoneSnapshot(name: string) {
   const { state } = await read(copyOf(unpackedFixture('3.4.14-small')))
   const addedZnodes = [{ path: '/dcosctl', data: Buffer.alloc(0), children: 0 }]
   const bytes = await Array.fromAsync(
-    encodeRestoreSnapshot(state, { epoch: 0x101n, addedZnodes, now: 1, marks: 'none' }),
+    encodeRestoreSnapshot(state, { epoch: 0x101n, addedZnodes, now: 1, supportedKinds: 'none' }),
   )
   const root = scratch()
   mkdirSync(join(root, 'zookeeper/snapshot/version-2'), { recursive: true })

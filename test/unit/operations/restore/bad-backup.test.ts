@@ -114,7 +114,7 @@ test('the wrong age key is told from damage, by a restore and by verify, which d
   const identity = join(root, 'key')
   await writeFile(identity, `${ours}\n`)
   const flags = { level: 'decoded', open: false, drill: false, all: false, record: true } as const
-  const more = { drillOn: undefined, zookeeperHome: undefined, identity }
+  const more = { drillNode: undefined, zookeeperHome: undefined, identity }
 
   const { code, message } = await endingOf('marathon', encrypted, identity)
   const verified = await verifyBackups(fake.ctx, encrypted, { ...flags, ...more }).catch(toUserFacingError)

@@ -9,7 +9,7 @@ test('what the backup has and the cluster has not is created; what differs is se
 
   expect(await countTreeRestoreChanges(backup, living)).toMatchObject({
     created: { count: 1, examples: ['/gone'] },
-    set: { count: 2, examples: ['/a', '/c'] },
+    modified: { count: 2, examples: ['/a', '/c'] },
     deleted: { count: 1, examples: ['/new'] },
   })
 })
@@ -20,7 +20,7 @@ test('an ephemeral znode counts for nothing on its side', async () => {
 
   expect(await countTreeRestoreChanges(backup, living)).toMatchObject({
     created: { count: 1, examples: ['/now'] },
-    set: { count: 0 },
+    modified: { count: 0 },
     deleted: { count: 1, examples: ['/then'] },
   })
 })

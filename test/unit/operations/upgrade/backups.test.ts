@@ -54,14 +54,14 @@ function setUp(copies: readonly string[] = ['offsite']) {
   const disk: RunEvent[] = []
   const { signal } = new AbortController()
   const ports: EnginePorts<Action, Check, ClusterContext> = {
-    identity: { user: 'ann', host: 'control', pid: 1 },
+    processIdentity: { user: 'ann', host: 'control', pid: 1 },
     ctx: fake.ctx,
     performers: actionHandlers,
     checkers: gateChecks,
     choose: chooseNextNode,
     journal: { append: async events => void disk.push(...events) },
     clock: systemClock,
-    hold: noopLock.hold,
+    lock: noopLock.handle,
     interruption: { stop: signal, detach: signal },
     stepEnded: () => {},
     emit: () => {},

@@ -126,7 +126,7 @@ describe('a package swap that was cut off', () => {
         Object.assign(repaired, { version: to, swap: undefined, units: ['dcos-mesos-master'] })
       },
     }
-    expect(await upgradeNodeHandler.perform(action(), fake.ctx, { ...stepContext(2), repairs: true })).toBe(
+    expect(await upgradeNodeHandler.perform(action(), fake.ctx, { ...stepContext(2), mayRepair: true })).toBe(
       'm1 runs 2.2.1',
     )
     expect(node.steps.script).toContain('finishSwap')

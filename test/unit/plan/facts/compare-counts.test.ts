@@ -28,13 +28,13 @@ test('a difference that stays names the member, even the leader', () => {
   const compared = compareZnodeCounts(always(round([8], [28], [28])), voters)
 
   expect(findDivergedMembers(compared)).toEqual(['m1'])
-  expect(compared.differences).toEqual(['m1 has 20 znodes fewer than m2 and m3 at the same zxid'])
+  expect(compared.differenceTexts).toEqual(['m1 has 20 znodes fewer than m2 and m3 at the same zxid'])
 })
 
 test('a transaction that is half applied is no difference', () => {
   const [during, after] = [round([28], [29], [28]), round([29, zxid + 1n], [29, zxid + 1n], [29, zxid + 1n])]
 
-  expect(compareZnodeCounts([during, during, during], voters)).toMatchObject({ differences: [], isSuspicious: true })
+  expect(compareZnodeCounts([during, during, during], voters)).toMatchObject({ differenceTexts: [], hasAnyGap: true })
   expect(compareZnodeCounts([...always(during), after], voters)).toMatchObject({ groups: [names] })
 })
 

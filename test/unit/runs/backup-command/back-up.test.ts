@@ -23,7 +23,7 @@ import { circumstances } from '../../store/sample-backup.ts'
 vi.mock(import('../../../../src/runs/when-not-busy.ts'))
 
 const run = nameOn(20)
-const stores = { used: 'main', failedStores: [], otherStores: [] }
+const stores = { used: 'main', failedStores: [], copyTargetStores: [] }
 
 function setUp() {
   const { ctx, main } = site({ hasCopy: false })

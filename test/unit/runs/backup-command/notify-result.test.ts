@@ -31,7 +31,7 @@ import { circumstances } from '../../store/sample-backup.ts'
 import { withBackupNotifications } from './around-run.ts'
 
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
-const stores = { used: 'main', failedStores: [], otherStores: [] }
+const stores = { used: 'main', failedStores: [], copyTargetStores: [] }
 const good = {
   backup: '2026-11-26T020000Z-7f3a',
   started: '2026-11-26T02:00:01.000Z',
@@ -76,7 +76,7 @@ async function night(notify: (url: string) => object = () => ({})) {
       file: fileOf(text),
       configPath: '/etc/dcosctl/lab.yaml',
       environment,
-      skipBeside: false,
+      skipIfPreviousRuns: false,
       warn: (line: string) => void complaints.push(line),
     },
   }
@@ -281,7 +281,9 @@ test('while the one before is at work on this host another one that is to skip d
 
   await withBackupNotifications(watching, async () => {
     const before = readFileSync(record, 'utf8')
-    const another = withBackupNotifications({ ...watching, skipBeside: true }, () => Promise.reject(unreachable()))
+    const another = withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
+      Promise.reject(unreachable()),
+    )
     await expect(another).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5 })
     expect(readFileSync(record, 'utf8')).toBe(before)
     throw unreachable()
@@ -305,7 +307,7 @@ test('one that has hung for a day is told as a failure, each night, and none is 
   await writeLastBackupRecord(record, hung)
 
   for (const _ of ['the first night', 'the second']) {
-    const error = await openBackupNotifier({ ...watching, skipBeside: true }).then(
+    const error = await openBackupNotifier({ ...watching, skipIfPreviousRuns: true }).then(
       () => undefined,
       (thrown: Error) => thrown,
     )
@@ -326,7 +328,9 @@ test('one that is slow, but no day old, is still skipped beside', async () => {
   const { watching, record } = await night()
   await writeLastBackupRecord(record, await underWay(23))
 
-  const another = withBackupNotifications({ ...watching, skipBeside: true }, () => Promise.reject(unreachable()))
+  const another = withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
+    Promise.reject(unreachable()),
+  )
 
   await expect(another).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5 })
 })
@@ -336,7 +340,7 @@ test('one that was killed is not waited for, although its number lives on as ano
   const another = { pid: process.pid, mark: 'another boot 1' }
   await writeLastBackupRecord(record, { ...remembered, process: another, ended: null })
 
-  const { error } = await withBackupNotifications({ ...watching, skipBeside: true }, () =>
+  const { error } = await withBackupNotifications({ ...watching, skipIfPreviousRuns: true }, () =>
     Promise.reject(unreachable()),
   )
 

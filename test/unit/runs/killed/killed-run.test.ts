@@ -38,7 +38,7 @@ beforeAll(async () => {
   if (ensembleUnavailable) return
   ensemble = await startEnsemble({ members: 1, tickTime: 200 })
   port = ensemble.members[0]?.port ?? 0
-  session = await openZookeeperSession({ dial: ensemble.members, timeoutMs: 4000, clock: bootTimeClock })
+  session = await openZookeeperSession({ endpoints: ensemble.members, timeoutMs: 4000, clock: bootTimeClock })
   await session.create('/cluster-id', Buffer.from(worldAt(port).file.cluster.id), 'persistent')
 })
 afterAll(async () => {

@@ -41,7 +41,7 @@ test('the card arrives, also if the address is a secret', async () => {
   await sendTestNotifications(
     { webhook: { url: { env: 'HOOK' }, on: ['failure'] } },
     { cluster: { name: 'orchard', id: 'c' }, host: 'control', started: '2026-11-20T02:00:00Z' },
-    { environment, retries: { timeoutMs: 10_000, pauses: [] } },
+    { environment, retryPolicy: { timeoutMs: 10_000, retryDelaysMs: [] } },
   )
 
   expect(bodies).toMatchObject([cardWith(expect.stringContaining('This is a test'))])

@@ -7,7 +7,7 @@ import { Secret } from '../../../../src/base/secret.ts'
 import { classifyAnswer, sendHttpNotification } from '../../../../src/runs/notify/http-notification.ts'
 import { sendTestNotifications } from '../../../../src/runs/notify/notify.ts'
 
-const quick = { timeoutMs: 10_000, pauses: [1, 1] }
+const quick = { timeoutMs: 10_000, retryDelaysMs: [1, 1] }
 const token = 'T0KEN-in-the-path'
 
 interface Receiver {
@@ -49,7 +49,7 @@ test('a message arrives as JSON, once', async () => {
   const { url, heard } = await receiver(status(204))
 
   const trouble = await sendHttpNotification(
-    { url: new Secret(`${url}/${token}`), method: 'POST', json: { text: 'well' } },
+    { url: new Secret(`${url}/${token}`), method: 'POST', jsonBody: { text: 'well' } },
     quick,
   )
 
@@ -113,7 +113,7 @@ test.each([
   const ping = { url: `${url}/check`, ...(hasOwn && { start: `${url}/own` }) }
   const about = { cluster: { name: 'orchard', id: 'c' }, host: 'control', started: '2026-11-20T02:00:00Z' }
 
-  const [result] = await sendTestNotifications({ ping }, about, { environment: {}, retries: quick })
+  const [result] = await sendTestNotifications({ ping }, about, { environment: {}, retryPolicy: quick })
 
   expect(heard.map(({ path }) => path)).toEqual(paths)
   expect([result?.trouble, result?.note !== undefined]).toEqual([undefined, hasNote])
@@ -129,7 +129,7 @@ test('a refusal is not asked again', async () => {
 test('a redirection is not followed: a POST would become a GET, and a log-in page answers 200', async () => {
   const { url, heard } = await receiver(status(302, { location: '/login' }))
 
-  expect(await sendHttpNotification({ url: new Secret(url), method: 'POST', json: {} }, quick)).toContain(
+  expect(await sendHttpNotification({ url: new Secret(url), method: 'POST', jsonBody: {} }, quick)).toContain(
     '302, a redirection',
   )
   expect(heard).toHaveLength(1)
@@ -138,7 +138,7 @@ test('a redirection is not followed: a POST would become a GET, and a log-in pag
 test('silence ends after the time limit of each try', async () => {
   const { url, heard } = await receiver(() => undefined)
 
-  const impatient = { timeoutMs: 200, pauses: [1, 1] }
+  const impatient = { timeoutMs: 200, retryDelaysMs: [1, 1] }
 
   expect(await sendHttpNotification({ url: new Secret(url), method: 'GET' }, impatient)).toBe('no answer within 0.2 s')
   expect(heard).toHaveLength(3)

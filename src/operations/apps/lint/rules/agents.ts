@@ -65,23 +65,23 @@ function findResourceShortage(workload: NormalizedAppOrPod, cluster: LiveMaratho
   if (matchingAgents.every(({ capacity }) => capacity.cpus === 0)) {
     const agentText = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
     return singleLintProblem(
-      acceptedRoles.isThere ? acceptedRoles : top,
+      acceptedRoles.isSet ? acceptedRoles : top,
       `No ${agentText} has resources of the role ${getUsableResourceRoles(workload, cluster).join(' or ')}.`,
       'compare "acceptedResourceRoles" with the roles of your agents',
     )
   }
   const neededAmounts = sumResourceRequests(workload)
   const formatNeed = (name: keyof AgentResourceAmounts) => `${Number(neededAmounts[name].toFixed(3))} ${units[name]}`
-  const shortages = resourceNames.flatMap(resourceName => {
+  const shortageProblems = resourceNames.flatMap(resourceName => {
     const maxAvailable = matchingAgents.reduce((max, { capacity }) => Math.max(max, capacity[resourceName]), 0)
     if (isEnoughResource(maxAvailable, neededAmounts[resourceName])) return []
-    const field = listResourceRequests(workload, resourceName).find(({ isThere }) => isThere) ?? top
+    const field = listResourceRequests(workload, resourceName).find(({ isSet }) => isSet) ?? top
     const amountText = maxAvailable === 0 ? 'any' : `more than ${maxAvailable}`
     return [{ field, message: `It needs ${formatNeed(resourceName)}, and no agent that it can use has ${amountText}.` }]
   })
   const needTexts = resourceNames.filter(resourceName => neededAmounts[resourceName] > 0).map(formatNeed)
   const jointProblem = { field: top, message: `No agent that it can use has ${needTexts.join(' and ')} at once.` }
-  return (shortages.length > 0 ? shortages : [jointProblem]).map(problem => ({
+  return (shortageProblems.length > 0 ? shortageProblems : [jointProblem]).map(problem => ({
     ...problem,
     suggestion: 'ask for less, or add a larger agent',
   }))
@@ -93,20 +93,20 @@ function tooManyInstances(workload: NormalizedAppOrPod, cluster: LiveMarathonAnd
   const spreadLimits = workload.constraints
     .map(constraint => ({
       constraint,
-      needed: countDistinctValuesNeeded(constraint, instanceCount),
+      neededCount: countDistinctValuesNeeded(constraint, instanceCount),
       values: new Set<string | undefined>(),
     }))
-    .filter(({ needed }) => needed > 1)
-  const hasEnoughValues = ({ values, needed }: (typeof spreadLimits)[number]) => values.size >= needed
+    .filter(({ neededCount }) => neededCount > 1)
+  const hasEnoughValues = ({ values, neededCount }: (typeof spreadLimits)[number]) => values.size >= neededCount
   for (const { agent } of findAgentsThatFitOneInstance(workload, cluster)) {
     if (spreadLimits.every(hasEnoughValues)) return []
     for (const { constraint, values } of spreadLimits) values.add(getAgentHostnameOrAttribute(agent, constraint.field))
   }
   return spreadLimits
     .filter(spreadLimit => !hasEnoughValues(spreadLimit))
-    .map(({ constraint: { source, field }, needed, values }) => ({
+    .map(({ constraint: { source, field }, neededCount, values }) => ({
       field: source,
-      message: `${instanceCount} instances need ${needed} different values of ${field}. The agents that they can use have ${values.size}.`,
+      message: `${instanceCount} instances need ${neededCount} different values of ${field}. The agents that they can use have ${values.size}.`,
       suggestion: 'run fewer instances, or change the constraint',
     }))
 }

@@ -9,7 +9,7 @@ const mustNotRunTwice = ({ top, upgradeStrategy }: NormalizedAppOrPod): boolean 
   (upgradeStrategy.at('minimumHealthCapacity').number === 0 &&
     upgradeStrategy.at('maximumOverCapacity').number === 0) ||
   [...top.at('container', 'volumes').items, ...top.at('volumes').items].some(
-    volume => volume.at('persistent').isThere || volume.at('external').isThere,
+    volume => volume.at('persistent').isSet || volume.at('external').isSet,
   )
 
 export const singleInstanceRule: LintRule = {

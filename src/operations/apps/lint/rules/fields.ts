@@ -20,7 +20,7 @@ export const deprecatedUrisFieldRule: LintRule = {
   why: 'Marathon accepts the field, but has shown "fetch" instead since version 1.5. Your file then looks different from what runs.',
   find: ({ top }) => {
     const field = top.at('uris')
-    if (field.items.length === 0 || top.at('fetch').isThere) return []
+    if (field.items.length === 0 || top.at('fetch').isSet) return []
     const fixes = field.items.flatMap(({ path, text }) =>
       text === undefined ? [] : [{ path, value: uriToFetchEntry(text) }],
     )

@@ -10,8 +10,8 @@ export const noHealthCheckRule: LintRule = {
   find: ({ containers }) => {
     // One check is enough to notice a broken pod, which is healthy only if all its containers are.
     if (containers.some(({ healthChecks }) => healthChecks.length > 0)) return []
-    return containers.slice(0, 1).map(({ root }) => ({
-      field: root,
+    return containers.slice(0, 1).map(({ definition }) => ({
+      field: definition,
       message: 'There is no health check.',
       suggestion: 'add one, such as {"protocol": "MESOS_HTTP", "path": "/health", "portIndex": 0}',
     }))
@@ -21,9 +21,9 @@ export const noHealthCheckRule: LintRule = {
 /** Commands that always succeed. */
 const alwaysTrue = /^(true|:|exit 0|echo\b[^|&;]*|\/bin\/true)$/
 
-const getCheckCommand = (check: DefinitionValueWithPath): DefinitionValueWithPath => {
-  const podCommand = check.at('exec', 'command', 'shell')
-  return podCommand.isThere ? podCommand : check.at('command', 'value')
+const getCheckCommand = (healthCheck: DefinitionValueWithPath): DefinitionValueWithPath => {
+  const podCommand = healthCheck.at('exec', 'command', 'shell')
+  return podCommand.isSet ? podCommand : healthCheck.at('command', 'value')
 }
 
 export const uselessHealthCheckRule: LintRule = {
@@ -31,11 +31,11 @@ export const uselessHealthCheckRule: LintRule = {
   severity: 'warning',
   why: 'A check that always succeeds, or whose failures have no effect, hides a broken app.',
   find: lintEachContainer(({ healthChecks }) =>
-    healthChecks.flatMap((check): readonly LintProblem[] => {
-      const command = getCheckCommand(check)
+    healthChecks.flatMap((healthCheck): readonly LintProblem[] => {
+      const command = getCheckCommand(healthCheck)
       if (alwaysTrue.test(command.text?.trim() ?? 'none'))
         return singleLintProblem(command, 'This check always succeeds.', 'let it ask the app, for example with curl')
-      const maxFailuresField = check.at('maxConsecutiveFailures')
+      const maxFailuresField = healthCheck.at('maxConsecutiveFailures')
       if (maxFailuresField.number !== 0) return []
       return singleLintProblem(
         maxFailuresField,
@@ -54,14 +54,14 @@ export const healthCheckKillsTooSoonRule: LintRule = {
   severity: 'warning',
   why: 'A check that gives up quickly kills healthy instances when the network or the agent is slow for a moment, often all at once.',
   find: lintEachContainer(({ healthChecks }) =>
-    healthChecks.flatMap(check => {
+    healthChecks.flatMap(healthCheck => {
       const [intervalSeconds = 60, maxFailures = 3] = [
-        check.at('intervalSeconds').number,
-        check.at('maxConsecutiveFailures').number,
+        healthCheck.at('intervalSeconds').number,
+        healthCheck.at('maxConsecutiveFailures').number,
       ]
       if (maxFailures === 0 || intervalSeconds * maxFailures >= minGraceSeconds) return []
       return singleLintProblem(
-        check,
+        healthCheck,
         `An instance is killed after ${intervalSeconds * maxFailures} s without an answer.`,
         `allow at least ${minGraceSeconds} s: raise intervalSeconds or maxConsecutiveFailures`,
       )

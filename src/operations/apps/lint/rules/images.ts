@@ -37,8 +37,8 @@ export const imageWithoutTagRule: LintRule = {
   id: 'image-without-tag',
   severity: 'warning',
   why: 'Without a tag, Docker takes "latest". Agents that pull the image on different days run different versions, and you can\'t go back.',
-  find: forEachImage(({ moves }, text) =>
-    moves === 'without-tag' ? [`The image ${text} has no tag.`, `name a version, such as ${text}:1.2.3`] : undefined,
+  find: forEachImage(({ moves }, image) =>
+    moves === 'without-tag' ? [`The image ${image} has no tag.`, `name a version, such as ${image}:1.2.3`] : undefined,
   ),
 }
 
@@ -46,9 +46,9 @@ export const imageLatestRule: LintRule = {
   id: 'image-latest',
   severity: 'warning',
   why: 'The tag "latest" moves. Agents that pull the image on different days run different versions, and you can\'t go back.',
-  find: forEachImage(({ moves }, text) =>
+  find: forEachImage(({ moves }, image) =>
     moves === 'latest'
-      ? [`The image ${text} can change at any time.`, `name a version, such as ${text.replace(/latest$/, '1.2.3')}`]
+      ? [`The image ${image} can change at any time.`, `name a version, such as ${image.replace(/latest$/, '1.2.3')}`]
       : undefined,
   ),
 }
@@ -78,10 +78,10 @@ export const needlessDockerContainerizerRule: LintRule = {
   why: 'The Mesos containerizer runs Docker images as well, without the Docker daemon: one thing less that can hang or needs upgrades.',
   find: ({ kind, top }) => {
     const typeField = top.at('container', 'type')
-    const docker = top.at('container', 'docker')
+    const dockerField = top.at('container', 'docker')
     if (kind !== 'app' || typeField.text !== 'DOCKER') return []
     const needsDocker =
-      dockerOnlySettings.some(name => docker.at(name).value === true || docker.at(name).items.length > 0) ||
+      dockerOnlySettings.some(name => dockerField.at(name).value === true || dockerField.at(name).items.length > 0) ||
       top.at('container', 'volumes').items.some(volume => volume.at('hostPath').text?.endsWith('/docker.sock'))
     if (needsDocker) return []
     return singleLintProblem(

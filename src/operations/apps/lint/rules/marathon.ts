@@ -60,7 +60,7 @@ export function validationIssueToLintProblem(
   issue: LocatedValidationIssue,
   cluster: LiveMarathonAndAgents | undefined,
 ): readonly [LintRuleInfo, LintProblem] | undefined {
-  const { kind, at, path, message, advice, dependsOn, since = 0 } = issue
+  const { kind, at, path, message, advice, setting, since = 0 } = issue
   const problem = { field: at, message, suggestion: advice }
   if (kind === 'unknown')
     return isHarmlessField(issue)
@@ -72,10 +72,10 @@ export function validationIssueToLintProblem(
       marathonValidationRules.placeholder,
       { ...problem, suggestion: 'fill in its placeholder before you deploy it' },
     ]
-  if (!cluster && dependsOn)
+  if (!cluster && setting)
     return [
       marathonValidationRules.cluster,
-      { field: at, message: `${message} That depends on ${dependsOn}.`, suggestion: `let --live decide, or ${advice}` },
+      { field: at, message: `${message} That depends on ${setting}.`, suggestion: `let --live decide, or ${advice}` },
     ]
   if (cluster && since > cluster.settings.minor)
     return [
@@ -109,13 +109,13 @@ const properParents = {
 
 function suggestProperField({ owner: { kind }, path, at, known = [] }: LocatedValidationIssue): Partial<LintProblem> {
   const name = String(path.at(-1))
-  const isEnvVariable = at.at('secret').isThere || /^[A-Z][A-Z0-9_]+$/.test(name)
-  const properParent = isEnvVariable
-    ? known.find(field => field.startsWith('env'))
+  const isEnvVariable = at.at('secret').isSet || /^[A-Z][A-Z0-9_]+$/.test(name)
+  const correctParent = isEnvVariable
+    ? known.find(knownField => knownField.startsWith('env'))
     : Object.entries<readonly string[]>(properParents[kind]).find(
         ([, childFields]) => path.length === 1 && childFields.includes(name),
       )?.[0]
-  if (properParent) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${properParent}"` }
+  if (correctParent) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${correctParent}"` }
   const closestName = findClosestWord(name, known)
   return closestName === undefined ? {} : { suggestion: `did you mean ${closestName}?` }
 }
@@ -127,7 +127,7 @@ function suggestCorrection({ kind, owner, path, at, expectedType }: LocatedValid
     return {
       ...(constraintOperator ? { message: `The value of ${constraintOperator} is not text.` } : {}),
       suggestion: 'put its value in quotes, or let --fix do it',
-      fixes: [{ path: at.path, isQuoted: true }],
+      fixes: [{ path: at.path, quotesValue: true }],
     }
   }
   if (expectedType === 'number' && /^\d+(\.\d+)?$/.test(text))

@@ -20,11 +20,11 @@ export const tooLittleMemoryRule: LintRule = {
   severity: 'warning',
   why: 'When a container uses more memory than it asked for, Mesos kills it. The app then fails under load, or never starts.',
   find: lintEachContainer(container => {
-    const { memory, image } = container
-    if (memory.number === undefined) return []
+    const { memoryMb, image } = container
+    if (memoryMb.number === undefined) return []
     const maxHeap = findMaxHeap(container)
-    const shortageProblem = describeShortage(memory.number, maxHeap?.megabytes, usesJava(container, image))
-    return shortageProblem ? [{ field: memory, ...shortageProblem }] : []
+    const shortageProblem = describeShortage(memoryMb.number, maxHeap?.megabytes, usesJava(container, image))
+    return shortageProblem ? [{ field: memoryMb, ...shortageProblem }] : []
   }),
 }
 
@@ -56,9 +56,9 @@ function describeShortage(memoryMb: number, heapMb: number | undefined, isJava: 
 const usesJava = ({ commands }: AppOrPodContainer, image: DefinitionValueWithPath): boolean =>
   javaImage.test(image.text ?? '') || commands.some(({ text }) => /(^|[\s/])java\s/.test(text ?? ''))
 
-function findMaxHeap({ commands, variables }: AppOrPodContainer): { readonly megabytes: number } | undefined {
-  const texts = [...commands, ...variables.map(([, value]) => value)].flatMap(({ text }) => text ?? [])
-  for (const text of texts) {
+function findMaxHeap({ commands, envVariables }: AppOrPodContainer): { readonly megabytes: number } | undefined {
+  const commandAndEnvTexts = [...commands, ...envVariables.map(([, value]) => value)].flatMap(({ text }) => text ?? [])
+  for (const text of commandAndEnvTexts) {
     const [, size, unit = ''] = /-Xmx(\d+)([kmg]?)\b/i.exec(text) ?? []
     if (size !== undefined) return { megabytes: Math.round(Number(size) * (mbPerUnit[unit.toLowerCase()] ?? 1)) }
   }

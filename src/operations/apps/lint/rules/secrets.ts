@@ -10,8 +10,8 @@ const nonSecretSuffix = /_(FILE|PATH|URL|URI|TTL|EXPIRY|TIMEOUT|LENGTH|ID|NAME|E
 const urlWithPassword = /:\/\/[^/\s:@]*:[^/\s:@]+@/
 const isFilledInLater = (text: string): boolean => /^(\$\{.*\}|\{\{.*\}\}|\$\w+|%\w+%)$/.test(text)
 
-const isSecret = (name: string, value: DefinitionValueWithPath): boolean => {
-  const { text } = value
+const isSecret = (name: string, valueField: DefinitionValueWithPath): boolean => {
+  const { text } = valueField
   if (!text || isFilledInLater(text)) return false
   if (urlWithPassword.test(text)) return true
   return secretName.test(name) && !nonSecretSuffix.test(name) && !/^(true|false|yes|no|\d{1,4}|\/[\w./-]+)$/i.test(text)
@@ -21,8 +21,8 @@ export const secretInEnvironmentRule: LintRule = {
   id: 'secret-in-environment',
   severity: 'warning',
   why: 'Everybody who can see the app in Marathon or Mesos can read it, and it is in every backup of their state.',
-  find: lintEachContainer(({ variables }) =>
-    variables.flatMap(([variableName, valueField]) =>
+  find: lintEachContainer(({ envVariables }) =>
+    envVariables.flatMap(([variableName, valueField]) =>
       isSecret(variableName, valueField)
         ? singleLintProblem(
             valueField,
@@ -42,9 +42,9 @@ const artifactProblems = (
   checkUri: (uri: string, container: AppOrPodContainer) => Omit<LintProblem, 'field'> | undefined,
 ): LintRule['find'] =>
   lintEachContainer(container =>
-    container.artifacts.flatMap(field => {
-      const problem = field.text === undefined ? undefined : checkUri(field.text, container)
-      return problem ? [{ field, ...problem }] : []
+    container.artifactUris.flatMap(uriField => {
+      const problem = uriField.text === undefined ? undefined : checkUri(uriField.text, container)
+      return problem ? [{ field: uriField, ...problem }] : []
     }),
   )
 

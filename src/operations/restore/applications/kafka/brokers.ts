@@ -18,15 +18,15 @@ import { kafkaReplicaScript } from './replica-script.ts'
  * @throws DcosctlError USAGE; REFUSED with every host that can't be listed
  */
 export async function listReplicasOfBrokers(ctx: ClusterContext, value: string): Promise<readonly KafkaLogDirReport[]> {
-  const hosts = parseKafkaBrokers(value)
-  if (!hosts)
+  const brokerHosts = parseKafkaBrokers(value)
+  if (!brokerHosts)
     throw usageError(
       `--kafka-brokers ${value} does not name each host once, alone or with its log.dirs.`,
       suggest`for example:  --kafka-brokers kafka1,kafka2:/data/1,/data/2`,
     )
-  const hostResults = await mapParallel(hosts, maxParallelNodes, async ({ host, folders }) => {
+  const hostResults = await mapParallel(brokerHosts, maxParallelNodes, async ({ host, logDirs }) => {
     try {
-      return { host, reports: await withAnyHost(ctx, host, shell => listReplicas(shell, folders)) }
+      return { host, reports: await withAnyHost(ctx, host, brokerShell => listReplicas(brokerShell, logDirs)) }
     } catch (error) {
       if (error instanceof DcosctlError || error instanceof OperationError) return { host, error }
       throw error
@@ -42,9 +42,9 @@ export async function listReplicasOfBrokers(ctx: ClusterContext, value: string):
       'if a broker is lost with its disks, leave it out of --kafka-brokers',
       suggest`without SSH, make the list for --kafka-replicas yourself:  dcosctl inspect kafka-script --help`,
     )
-  const reports = hostResults.flatMap(({ reports = [] }) => reports)
-  refuseRepeatedBroker(reports)
-  return reports
+  const logDirReports = hostResults.flatMap(({ reports = [] }) => reports)
+  refuseRepeatedBroker(logDirReports)
+  return logDirReports
 }
 
 const processScript = readScript(import.meta, 'scripts/processes.sh')
@@ -54,19 +54,19 @@ async function listReplicas(host: BrokerShell, namedFolders: readonly string[]):
   // A broker locks its folders only after it has reached ZooKeeper. The script finds one that has, so that a broker of
   // another cluster may run beside named folders.
   const processList = await runScriptOrThrow(host, "looking for Kafka's processes", processScript, brokerScriptOptions)
-  const [, pid] = (namedFolders.length === 0 ? /^(\d+)/m : /^(\d+)$/m).exec(processList) ?? []
-  if (pid !== undefined) throw refusedError(`a broker runs, as process ${pid}`, stopSuggestion)
+  const [, brokerPid] = (namedFolders.length === 0 ? /^(\d+)/m : /^(\d+)$/m).exec(processList) ?? []
+  if (brokerPid !== undefined) throw refusedError(`a broker runs, as process ${brokerPid}`, stopSuggestion)
   const logDirs = await (namedFolders.length === 0 ? findKafkaLogDirs(host) : checkKafkaLogDirs(host, namedFolders))
   const scriptResult = await host.run(kafkaReplicaScript, {
     ...brokerScriptOptions,
     purpose: "listing Kafka's replicas",
     args: logDirs.map(({ path }) => path),
-    maxBytes: maxReportBytes,
+    maxOutputBytes: maxReportBytes,
   })
   if (scriptResult.exit !== 0) throw refusedError(formatScriptFailureReason(scriptResult))
-  const reports = parseKafkaReplicaReport(scriptResult.stdout)
+  const logDirReports = parseKafkaReplicaReport(scriptResult.stdout)
   return logDirs.map(({ path, changedMs, omitted = [] }, index) => {
-    const report = reports[index]
+    const report = logDirReports[index]
     if (!report) throw new OperationError(`the list lacks ${path}`)
     return { ...report, source: { host: host.name, path, changedMs, ...(omitted.length > 0 && { omitted }) } }
   })
@@ -74,11 +74,11 @@ async function listReplicas(host: BrokerShell, namedFolders: readonly string[]):
 
 /** One of the two would be an old copy, or the same machine under another name. */
 function refuseRepeatedBroker(reports: readonly KafkaLogDirReport[]): void {
-  for (const brokerReports of Map.groupBy(reports, ({ clusterId, broker }) => `${clusterId} ${broker}`).values()) {
+  for (const brokerReports of Map.groupBy(reports, ({ clusterId, brokerId }) => `${clusterId} ${brokerId}`).values()) {
     const hosts = [...new Set(brokerReports.map(({ source }) => source?.host))]
     if (hosts.length > 1)
       throw refusedError(
-        `The data of broker ${brokerReports[0]?.broker} is on ${hosts.join(' and ')}.`,
+        `The data of broker ${brokerReports[0]?.brokerId} is on ${hosts.join(' and ')}.`,
         'give --kafka-brokers only the host on which it runs',
       )
   }

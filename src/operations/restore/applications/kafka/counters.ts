@@ -18,7 +18,7 @@ const maxConfiguredBrokerId = 1000
 
 interface Counter {
   readonly path: string
-  readonly data: string
+  readonly newText: string
   readonly note: string
 }
 
@@ -35,8 +35,8 @@ export function advanceKafkaCounters(
     brokerPath => Number(brokerPath.slice('brokers/ids/'.length)) > maxConfiguredBrokerId,
   )
   return {
-    controllerEpoch: epochEdit ? Number(epochEdit.data) : (readControllerEpoch(live) ?? 0),
-    edits: { set: counterEdits.map(({ path, data }) => ({ path: joinZnodePath(root, path), data })) },
+    controllerEpoch: epochEdit ? Number(epochEdit.newText) : (readControllerEpoch(live) ?? 0),
+    edits: { set: counterEdits.map(({ path, newText }) => ({ path: joinZnodePath(root, path), data: newText })) },
     notes: counterEdits.map(({ note }) => `${nameKafka(root)}: ${note}.`),
     followUps: omitFalse(
       hasGeneratedBrokerIds &&
@@ -56,32 +56,32 @@ function advanceControllerEpoch(kafka: RestoredInstallation): Counter | undefine
   const past = isCurrent ? `past the live ${current}` : `a margin of ${kafkaEpochMargin}, since the last one is unknown`
   return {
     path,
-    data: String(nextEpoch),
+    newText: String(nextEpoch),
     note: `the controller's epoch moves from the backup's ${backupEpoch} to ${nextEpoch}, ${past}`,
   }
 }
 
 function advanceProducerIds(
   kafka: RestoredInstallation,
-  replicas: readonly KafkaLogDirReport[],
+  reports: readonly KafkaLogDirReport[],
   { backupTimeMs }: ApplicationOptions,
 ): Counter | undefined {
-  const path = 'latest_producer_id_block'
+  const blockPath = 'latest_producer_id_block'
   const [backupLastId = -1n, liveId] = [readLastProducerId(kafka.backup), readLastProducerId(kafka.live)]
   const isKnown = isLiveKafkaCurrent(kafka) && liveId !== undefined && liveId >= backupLastId
-  if (!kafka.covers(path) || !kafka.backup.has(path) || (isKnown && kafka.mode === 'merge')) return undefined
+  if (!kafka.covers(blockPath) || !kafka.backup.has(blockPath) || (isKnown && kafka.mode === 'merge')) return undefined
   // Unlike the clock, these times are the same when a saved plan is made again. A folder's is later after each run of
   // its broker, so a saved plan is refused rather than giving out the same ids twice.
-  const elapsedMs = Math.max(0, ...replicas.map(({ timeMs, source }) => (source?.changedMs ?? timeMs) - backupTimeMs))
-  const margin = isKnown
+  const elapsedMs = Math.max(0, ...reports.map(({ timeMs, source }) => (source?.changedMs ?? timeMs) - backupTimeMs))
+  const idMargin = isKnown
     ? producerIdsPastLive
     : producerIdsPastBackup + producerIdsPerSecond * BigInt(Math.ceil(elapsedMs / 1000))
-  const lastId = (liveId !== undefined && liveId > backupLastId ? liveId : backupLastId) + margin
+  const lastId = (liveId !== undefined && liveId > backupLastId ? liveId : backupLastId) + idMargin
   const block = { version: 1, broker: -1, block_start: `${lastId - producerIdBlockSize + 1n}`, block_end: `${lastId}` }
-  const marginText = isKnown ? `past the live ${liveId + 1n}` : `a margin of ${margin}, since the last one is unknown`
+  const marginText = isKnown ? `past the live ${liveId + 1n}` : `a margin of ${idMargin}, since the last one is unknown`
   return {
-    path,
-    data: JSON.stringify(block),
+    path: blockPath,
+    newText: JSON.stringify(block),
     note: `the next producer id moves from the backup's ${backupLastId + 1n} to ${lastId + 1n}, ${marginText}`,
   }
 }

@@ -32,14 +32,14 @@ const statScript = readScript(import.meta, 'scripts/stat-folders.sh')
 
 /** Returns those of the paths that hold a broker's data. */
 async function statLogDirs(host: BrokerShell, paths: readonly string[]): Promise<ReadonlyMap<string, KafkaLogDir>> {
-  const args = [...new Set(paths)].filter(path => /^\/\P{Cc}*$/u.test(path))
+  const absolutePaths = [...new Set(paths)].filter(path => /^\/\P{Cc}*$/u.test(path))
   const output = await runScriptOrThrow(host, "looking at Kafka's folders", statScript, {
     ...brokerScriptOptions,
-    args,
+    args: absolutePaths,
   })
   const lines = output.split('\n')
   return new Map(
-    args.flatMap((path, index) => {
+    absolutePaths.flatMap((path, index) => {
       const [, inode, changedSeconds] = /^(\d+:\d+) (\d{1,11})$/.exec(lines[index] ?? '') ?? []
       return inode === undefined ? [] : [[path, { path, inode, changedMs: Number(changedSeconds) * 1000 }]]
     }),
@@ -56,9 +56,9 @@ const suggestNaming = ({ name }: BrokerShell): Suggestion =>
 /** Returns the folders that the operator has named. @throws DcosctlError REFUSED if one has no data */
 export async function checkKafkaLogDirs(host: BrokerShell, paths: readonly string[]): Promise<readonly KafkaLogDir[]> {
   const dirByPath = await statLogDirs(host, paths)
-  const empty = paths.filter(path => !dirByPath.has(path))
-  if (empty.length === 0) return compareWithSettings(host, withoutAliases([...dirByPath.values()]))
-  throw refusedError(`there is no readable meta.properties in ${formatShortList(empty)}`, suggestNaming(host))
+  const emptyPaths = paths.filter(path => !dirByPath.has(path))
+  if (emptyPaths.length === 0) return compareWithSettings(host, withoutAliases([...dirByPath.values()]))
+  throw refusedError(`there is no readable meta.properties in ${formatShortList(emptyPaths)}`, suggestNaming(host))
 }
 
 async function compareWithSettings(host: BrokerShell, named: readonly KafkaLogDir[]): Promise<readonly KafkaLogDir[]> {
@@ -80,16 +80,16 @@ async function searchDisks(host: BrokerShell) {
   const output = await runScriptOrThrow(host, "searching for Kafka's folders", searchScript, brokerScriptOptions)
   const propertyFiles = output.split(/\n(?=\/)/).map(fileSection => {
     const [path = '', ...lines] = fileSection.split('\n')
-    return { path, values: parseProperties(lines.join('\n')) }
+    return { path, properties: parseProperties(lines.join('\n')) }
   })
   return {
-    settings: propertyFiles.map(({ path, values }) => ({
+    settings: propertyFiles.map(({ path, properties }) => ({
       path,
-      folders: splitKafkaLogDirs(values.get('log.dirs') ?? values.get('log.dir') ?? ''),
+      folders: splitKafkaLogDirs(properties.get('log.dirs') ?? properties.get('log.dir') ?? ''),
     })),
-    data: propertyFiles.flatMap(({ path, values }) => {
-      const brokerId = values.get('broker.id') ?? values.get('node.id')
-      const owner = `broker ${brokerId} of cluster ${values.get('cluster.id') ?? 'unknown'}`
+    data: propertyFiles.flatMap(({ path, properties }) => {
+      const brokerId = properties.get('broker.id') ?? properties.get('node.id')
+      const owner = `broker ${brokerId} of cluster ${properties.get('cluster.id') ?? 'unknown'}`
       return path.endsWith('/meta.properties') && brokerId !== undefined ? [{ path: dirname(path), owner }] : []
     }),
   }
@@ -104,17 +104,17 @@ export async function findKafkaLogDirs(host: BrokerShell): Promise<readonly Kafk
   const folders = await statLogDirs(host, [...data.map(({ path }) => path), ...settings.flatMap(file => file.folders)])
   const logDirs = withoutAliases([...folders.values()])
   if (logDirs.length === 0) throw refusedError("no folder with Kafka's data was found", suggestNaming(host))
-  const usedFiles = settings.filter(file => file.folders.some(path => folders.has(path)))
+  const usedSettings = settings.filter(settingsFile => settingsFile.folders.some(path => folders.has(path)))
   const coversAllDirs = (paths: readonly string[]) =>
     paths.every(path => folders.has(path)) &&
     new Set(paths.map(path => folders.get(path)?.inode)).size === logDirs.length
-  if (usedFiles.length > 0 && usedFiles.every(file => coversAllDirs(file.folders))) return logDirs
-  const findOwner = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
-  const descriptions = logDirs.map(folder => `${folder.path} (${findOwner(folder) ?? 'not on a local disk'})`)
-  const settingNotes = usedFiles.map(file => `${file.path} names ${file.folders.join(',')}`)
+  if (usedSettings.length > 0 && usedSettings.every(settingsFile => coversAllDirs(settingsFile.folders))) return logDirs
+  const findBrokerLabel = ({ inode }: KafkaLogDir) => data.find(({ path }) => folders.get(path)?.inode === inode)?.owner
+  const dirTexts = logDirs.map(logDir => `${logDir.path} (${findBrokerLabel(logDir) ?? 'not on a local disk'})`)
+  const settingNotes = usedSettings.map(settingsFile => `${settingsFile.path} names ${settingsFile.folders.join(',')}`)
   const flagValue = `${host.name}:${logDirs.map(({ path }) => path).join(',')}`
   throw refusedError(
-    `its log.dirs are not certain. Kafka's data is in ${formatShortList(descriptions)}, and ${formatShortList(settingNotes, '; ') || 'no settings name it'}`,
+    `its log.dirs are not certain. Kafka's data is in ${formatShortList(dirTexts)}, and ${formatShortList(settingNotes, '; ') || 'no settings name it'}`,
     suggest`if no disk is missing on ${host.name}, give --kafka-brokers those of these folders that are in use:  ${flagValue}`,
   )
 }

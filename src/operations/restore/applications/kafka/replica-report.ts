@@ -18,7 +18,7 @@ export interface KafkaReplica {
 
 /** One folder of a broker's log.dirs. */
 export interface KafkaLogDirReport {
-  readonly broker: number
+  readonly brokerId: number
   readonly clusterId: string | undefined
   readonly timeMs: number
   readonly replicas: readonly KafkaReplica[]
@@ -43,7 +43,7 @@ const relistSuggestions = ['delete the file, and leave out --kafka-replicas', ..
 
 const brokerLine = /^broker (\d{1,10}) cluster ([\w-]{1,64}) time (\d{1,11})$/
 const replicaLine = /^([\w.-]{1,249})-(\d{1,9}) id ([\w-]{1,64}) epoch (-1|\d{1,10}) end (\d{1,19})$/
-const unlessDash = (word: string | undefined): string | undefined => (word === '-' ? undefined : word)
+const unlessDash = (fieldText: string | undefined): string | undefined => (fieldText === '-' ? undefined : fieldText)
 
 /** @throws OperationError with the number of the line */
 export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirReport[] {
@@ -55,16 +55,16 @@ export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirRepor
     const head = brokerLine.exec(line)
     const replicaMatch = replicaLine.exec(line)
     if (head && !open) {
-      open = { broker: Number(head[1]), clusterId: unlessDash(head[2]), timeMs: Number(head[3]) * 1000, replicas: [] }
+      open = { brokerId: Number(head[1]), clusterId: unlessDash(head[2]), timeMs: Number(head[3]) * 1000, replicas: [] }
     } else if (replicaMatch && open) {
       const [, topic = '', partition, topicIdText, leaderEpoch, endOffsetText = ''] = replicaMatch
-      const { broker, clusterId } = open
-      const replicaKey = `${clusterId} ${broker} ${topic}-${partition}`
+      const { brokerId, clusterId } = open
+      const replicaKey = `${clusterId} ${brokerId} ${topic}-${partition}`
       if (seenReplicaKeys.has(replicaKey))
-        throw new OperationError(`line ${index + 1} lists ${topic}-${partition} of broker ${broker} again`)
+        throw new OperationError(`line ${index + 1} lists ${topic}-${partition} of broker ${brokerId} again`)
       seenReplicaKeys.add(replicaKey)
       open.replicas.push({
-        broker,
+        broker: brokerId,
         topic,
         partition: Number(partition),
         topicId: unlessDash(topicIdText),
@@ -77,7 +77,7 @@ export function parseKafkaReplicaReport(text: string): readonly KafkaLogDirRepor
     } else if (head && open) break
     else throw new OperationError(`line ${index + 1} is not from the script`)
   }
-  if (open) throw new OperationError(`the list of broker ${open.broker} was cut off`)
+  if (open) throw new OperationError(`the list of broker ${open.brokerId} was cut off`)
   if (reports.length === 0) throw new OperationError('it is empty')
   return reports
 }
@@ -113,7 +113,7 @@ export function refuseOldReplicaReport(reports: readonly KafkaLogDirReport[], la
       ? `before the backup or Kafka's last change in ZooKeeper, at ${new Date(lastRanMs).toISOString()}`
       : 'more than a day ago'
   throw refusedError(
-    `The replicas of broker ${staleReport.broker} were listed at ${new Date(staleReport.timeMs).toISOString()}, ${stalenessText}.`,
+    `The replicas of broker ${staleReport.brokerId} were listed at ${new Date(staleReport.timeMs).toISOString()}, ${stalenessText}.`,
     ...(staleReport.source
       ? [`make sure that Kafka stays stopped and that the clock of ${staleReport.source.host} is right, and try again`]
       : relistSuggestions),

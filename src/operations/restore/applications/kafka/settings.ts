@@ -22,9 +22,9 @@ function mayDeleteMore(key: string, now: string | undefined, restored: string | 
 
 const listPolicies = (value = 'delete'): readonly string[] => value.split(',').map(policy => policy.trim())
 
-const hasLimit = (config: KafkaConfig): boolean =>
-  listPolicies(config['cleanup.policy']).includes('delete') &&
-  (config['retention.ms'] !== unlimited || (config['retention.bytes'] ?? unlimited) !== unlimited)
+const hasLimit = (topicConfig: KafkaConfig): boolean =>
+  listPolicies(topicConfig['cleanup.policy']).includes('delete') &&
+  (topicConfig['retention.ms'] !== unlimited || (topicConfig['retention.bytes'] ?? unlimited) !== unlimited)
 
 const formatChange = (key: string, liveConfig: KafkaConfig, restoredConfig: KafkaConfig): string =>
   `${key} from ${liveConfig[key] ?? 'the default'} to ${restoredConfig[key] ?? 'the default'}`
@@ -32,7 +32,7 @@ const formatChange = (key: string, liveConfig: KafkaConfig, restoredConfig: Kafk
 interface TopicSettings {
   readonly topic: string
   /** Undefined if ZooKeeper has lost them. */
-  readonly now: KafkaConfig | undefined
+  readonly live: KafkaConfig | undefined
   readonly restored: KafkaConfig
   /** Set if `restored` is not the backup's, so that no message is deleted. */
   readonly isEdited: boolean
@@ -40,29 +40,29 @@ interface TopicSettings {
 
 export function compareKafkaSettings(
   kafka: RestoredInstallation,
-  topics: readonly string[],
+  topicNames: readonly string[],
   { isExact, keepsKafkaMessages }: ApplicationOptions,
 ): ApplicationFindings {
   const { root } = kafka
   const isLiveCurrent = isLiveKafkaCurrent(kafka)
-  const topicsWithoutSettings = new Set(topics.filter(topic => comesWithoutSettings(kafka, topic)))
-  const topicSettings = topics.flatMap(topic =>
+  const topicsWithoutSettings = new Set(topicNames.filter(topic => comesWithoutSettings(kafka, topic)))
+  const topicSettings = topicNames.flatMap(topic =>
     topicsWithoutSettings.has(topic) ? [] : (readTopicSettings(kafka, topic, isLiveCurrent, keepsKafkaMessages) ?? []),
   )
   const listChanges = (shouldList: typeof mayDeleteMore, settingKeys?: readonly string[]) =>
-    topicSettings.flatMap(({ topic, now, restored }) => {
-      if (!now) return []
-      const changedKeys = (settingKeys ?? Object.keys({ ...now, ...restored })).filter(key =>
-        shouldList(key, now[key], restored[key]),
+    topicSettings.flatMap(({ topic, live, restored }) => {
+      if (!live) return []
+      const changedKeys = (settingKeys ?? Object.keys({ ...live, ...restored })).filter(key =>
+        shouldList(key, live[key], restored[key]),
       )
-      return changedKeys.map(key => `${topic}: ${formatChange(key, now, restored)}`)
+      return changedKeys.map(key => `${topic}: ${formatChange(key, live, restored)}`)
     })
   const changeTexts = listChanges((_, liveValue, restoredValue) => liveValue !== restoredValue)
   const shorter = [...listChanges(mayDeleteMore, retentionKeys), ...(isLiveCurrent ? listShorterDefaults(kafka) : [])]
-  const unknown = topicSettings.filter(({ now, restored }) => !now && hasLimit(restored)).map(({ topic }) => topic)
+  const unknown = topicSettings.filter(({ live, restored }) => !live && hasLimit(restored)).map(({ topic }) => topic)
   const editedTopics = topicSettings.filter(({ isEdited }) => isEdited)
-  const unlimitedTopics = editedTopics.filter(({ now }) => !now).map(({ topic }) => topic)
-  const keptLive = editedTopics.filter(({ now }) => now).map(({ topic }) => topic)
+  const unlimitedTopics = editedTopics.filter(({ live }) => !live).map(({ topic }) => topic)
+  const keptTopics = editedTopics.filter(({ live }) => live).map(({ topic }) => topic)
   const settingsOnlyTopics = topicSettings
     .map(({ topic }) => topic)
     .filter(topic => !getRestoredZnode(kafka, `brokers/topics/${topic}`))
@@ -73,15 +73,15 @@ export function compareKafkaSettings(
     unknown.length > 0 &&
       `${nameKafka(root)} has lost the retention of ${formatCount(unknown.length, 'topic')} (${formatShortList(unknown)}). If it was raised since the backup, the brokers delete messages at once.`,
   )
-  const name = applicationRisks.shorterKafkaRetention
+  const riskName = applicationRisks.shorterKafkaRetention
   const canKeep = !keepsKafkaMessages && topicSettings.some(({ topic }) => kafka.covers(`config/topics/${topic}`))
   const suggestions = omitFalse(
     canKeep && suggest`to keep the live retention, or set none where it is lost, add:  --keep-kafka-messages`,
-    suggest`${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${name}`,
+    suggest`${canKeep ? 'or' : 'if that does no harm,'} add:  --accept ${riskName}`,
   )
   const safeFlag = canKeep && !isExact ? { name: 'keep-kafka-messages', question: 'keep all messages' } : undefined
   const risks = [
-    ...riskDescriptions.map(description => ({ name, description, suggestions, safeFlag })),
+    ...riskDescriptions.map(description => ({ name: riskName, description, suggestions, safeFlag })),
     ...findBareTopicRisks(kafka, [...topicsWithoutSettings]),
   ]
   return {
@@ -96,7 +96,7 @@ export function compareKafkaSettings(
       changeTexts.length > 0 && `Settings of topics that go back: ${formatNamesForNote(changeTexts, '; ')}.`,
       others.length > 0 && `Other settings, users and ACLs of Kafka that go back: ${formatNamesForNote(others)}.`,
       !isLiveCurrent && `All settings, users and ACLs of ${nameKafka(root)} go back to those of the backup.`,
-      keptLive.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptLive)}.`,
+      keptTopics.length > 0 && `These topics keep their live retention: ${formatNamesForNote(keptTopics)}.`,
       unlimitedTopics.length > 0 && `These topics get an unlimited retention: ${formatNamesForNote(unlimitedTopics)}.`,
       ...risks.map(({ description }) => lossNote(description)),
     ),
@@ -122,14 +122,14 @@ const formatOnlyFlag = (root: string, parentPath: string, topics: readonly strin
 
 function findBareTopicRisks({ root }: RestoredInstallation, topics: readonly string[]): readonly ApplicationRisk[] {
   if (topics.length === 0) return []
-  const name = applicationRisks.shorterKafkaRetention
+  const riskName = applicationRisks.shorterKafkaRetention
   return [
     {
-      name,
+      name: riskName,
       description: `${nameKafka(root)} has lost the settings of ${formatCount(topics.length, 'topic')} (${formatShortList(topics)}), and this restore leaves them out. The brokers would delete messages by their default retention.`,
       suggestions: [
         suggest`first restore the settings:  ${formatOnlyFlag(root, 'config/topics', topics)} --keep-kafka-messages`,
-        suggest`or add:  --accept ${name}`,
+        suggest`or add:  --accept ${riskName}`,
       ],
     },
   ]
@@ -147,20 +147,20 @@ function readTopicSettings(
   if (!covers(configPath) && !covers(topicPath)) return undefined
   // Kafka writes this znode for every topic, so one that only the backup has was lost.
   const usesDefaults = !live.has(configPath) && !kafka.backup.has(configPath) && live.has(topicPath)
-  const now = isLiveCurrent ? (usesDefaults ? {} : readKafkaConfig(live.get(configPath))) : undefined
+  const liveConfig = isLiveCurrent ? (usesDefaults ? {} : readKafkaConfig(live.get(configPath))) : undefined
   const restored = readKafkaConfig(getRestoredZnode(kafka, configPath)) ?? {}
   // Kafka gives its own topics their settings.
   if (topic.startsWith('__') && !kafka.backup.has(configPath)) return undefined
-  const uneditedSettings = { topic, now, restored, isEdited: false }
+  const uneditedSettings = { topic, live: liveConfig, restored, isEdited: false }
   if (!keepsMessages || !covers(configPath)) return uneditedSettings
-  if (!now) {
+  if (!liveConfig) {
     const noLimitConfig = { ...restored, 'retention.ms': unlimited, 'retention.bytes': unlimited }
     return hasLimit(restored) ? { ...uneditedSettings, restored: noLimitConfig, isEdited: true } : uneditedSettings
   }
-  const keptKeys: readonly string[] = retentionKeys.filter(key => mayDeleteMore(key, now[key], restored[key]))
+  const keptKeys: readonly string[] = retentionKeys.filter(key => mayDeleteMore(key, liveConfig[key], restored[key]))
   const mergedEntries = [
     ...Object.entries(restored).filter(([key]) => !keptKeys.includes(key)),
-    ...Object.entries(now).filter(([key]) => keptKeys.includes(key)),
+    ...Object.entries(liveConfig).filter(([key]) => keptKeys.includes(key)),
   ]
   return { ...uneditedSettings, restored: Object.fromEntries(mergedEntries), isEdited: keptKeys.length > 0 }
 }

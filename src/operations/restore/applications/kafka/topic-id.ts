@@ -15,15 +15,15 @@ const listIdsWithMessages = (replicas: readonly KafkaReplica[]): readonly string
   listIds(replicas.filter(({ endOffset }) => endOffset > 0))
 
 /** Topics have no ids before Kafka 2.8. */
-export const isOtherTopicId = (id: string | undefined, otherId: string | undefined): boolean =>
-  id !== undefined && otherId !== undefined && id !== otherId
+export const isOtherTopicId = (topicId: string | undefined, otherId: string | undefined): boolean =>
+  topicId !== undefined && otherId !== undefined && topicId !== otherId
 
 /** Such as `orders-0, orders-1 on broker 1; orders-0 on broker 2`. */
 export const formatReplicaFolders = (replicas: readonly KafkaReplica[]): string =>
   [...Map.groupBy(replicas, ({ broker }) => broker)]
     .map(
-      ([broker, group]) =>
-        `${formatNamesForNote(group.map(({ topic, partition }) => `${topic}-${partition}`))} on broker ${broker}`,
+      ([broker, brokerReplicas]) =>
+        `${formatNamesForNote(brokerReplicas.map(({ topic, partition }) => `${topic}-${partition}`))} on broker ${broker}`,
     )
     .join('; ')
 
@@ -35,11 +35,11 @@ function listCandidateIds(
   listedBrokers: ReadonlySet<number>,
 ): readonly string[] {
   const idsOnDisk = listIds(replicas)
-  const backedUp = readKafkaTopic(kafka.backup, topicName)?.topic_id
+  const backupId = readKafkaTopic(kafka.backup, topicName)?.topic_id
   // What an earlier restore has written proves nothing: its list may have lacked a disk.
   const liveTopic =
     isLiveKafkaCurrent(kafka) && !isUnusedSinceRestore(kafka.live) ? readKafkaTopic(kafka.live, topicName) : undefined
-  if (liveTopic?.topic_id !== undefined && (kafka.mode === 'merge' || !isOtherTopicId(backedUp, liveTopic.topic_id))) {
+  if (liveTopic?.topic_id !== undefined && (kafka.mode === 'merge' || !isOtherTopicId(backupId, liveTopic.topic_id))) {
     // A client may have created the topic again after only its znodes were lost.
     const isRefusedByBrokers =
       !idsOnDisk.includes(liveTopic.topic_id) &&
@@ -48,18 +48,18 @@ function listCandidateIds(
     const isLiveTopicEmpty =
       idsWithMessages.length > 0 &&
       !idsWithMessages.includes(liveTopic.topic_id) &&
-      Object.values(liveTopic.partitions).every(brokers => brokers.every(broker => listedBrokers.has(broker)))
+      Object.values(liveTopic.partitions).every(brokerIds => brokerIds.every(broker => listedBrokers.has(broker)))
     if (!isRefusedByBrokers && !isLiveTopicEmpty) return [liveTopic.topic_id]
   }
   // An id is newer than the backup's if it has replaced a replica that was in sync. Elsewhere it may be a leftover.
-  const wasReplaced = replicas.some(
+  const wasTopicRecreated = replicas.some(
     ({ topicId, partition, broker }) =>
-      isOtherTopicId(topicId, backedUp) &&
+      isOtherTopicId(topicId, backupId) &&
       readPartitionState(kafka.backup.get(`brokers/topics/${topicName}/partitions/${partition}/state`))?.isr.includes(
         broker,
       ),
   )
-  return wasReplaced ? idsOnDisk.filter(id => id !== backedUp) : idsOnDisk
+  return wasTopicRecreated ? idsOnDisk.filter(topicId => topicId !== backupId) : idsOnDisk
 }
 
 /** @throws DcosctlError REFUSED with every topic whose latest id is not certain */
@@ -69,16 +69,16 @@ export function chooseKafkaTopicIds(
   replicasByTopic: ReadonlyMap<string, readonly KafkaReplica[]>,
   listedBrokers: ReadonlySet<number>,
 ): ReadonlyMap<string, string | undefined> {
-  const topics = topicNames.flatMap(name => {
+  const topicCandidates = topicNames.flatMap(name => {
     const replicas = replicasByTopic.get(name)
-    return replicas ? [{ name, replicas, ids: listCandidateIds(kafka, name, replicas, listedBrokers) }] : []
+    return replicas ? [{ name, replicas, candidateIds: listCandidateIds(kafka, name, replicas, listedBrokers) }] : []
   })
-  const uncertain = topics.filter(({ ids }) => ids.length > 1)
-  if (uncertain.length === 0) return new Map(topics.map(({ name, ids }) => [name, ids[0]]))
+  const uncertain = topicCandidates.filter(({ candidateIds }) => candidateIds.length > 1)
+  if (uncertain.length === 0) return new Map(topicCandidates.map(({ name, candidateIds }) => [name, candidateIds[0]]))
   throw refusedError(
-    uncertain.flatMap(({ name, replicas, ids }) => [
-      `The topic ${name} of ${nameKafka(kafka.root)} has ${ids.length} ids on the disks, and it is not known which one to keep.`,
-      ...ids.map(
+    uncertain.flatMap(({ name, replicas, candidateIds }) => [
+      `The topic ${name} of ${nameKafka(kafka.root)} has ${candidateIds.length} ids on the disks, and it is not known which one to keep.`,
+      ...candidateIds.map(
         id =>
           `With the id ${id}: ${formatReplicaFolders(replicas.filter(({ topicId }) => topicId === id))}${listIdsWithMessages(replicas).includes(id) ? '' : ' (no messages)'}.`,
       ),

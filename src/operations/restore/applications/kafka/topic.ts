@@ -21,7 +21,7 @@ export interface KafkaTopicFacts {
 export interface KafkaPartitionPlan {
   /** Such as `orders-0`. */
   readonly name: string
-  readonly leaderFrom: 'live' | 'disks' | 'backup'
+  readonly leaderSource: 'live' | 'disks' | 'backup'
   /** The assigned brokers that may have a better copy than those that were listed. */
   readonly missingBrokers: readonly number[]
   readonly leader?: number
@@ -32,7 +32,7 @@ export interface KafkaTopicPlan {
   /** The data of the topic's znodes by their paths below Kafka's root, or `live` if all stay as they are. */
   readonly znodes: ReadonlyMap<string, string> | 'live'
   /** True if the brokers' disks have another id or assignment than the backup. */
-  readonly followsDisks: boolean
+  readonly differsFromBackup: boolean
 }
 
 /** More partitions than any cluster with ZooKeeper has. A higher number is not from Kafka. */
@@ -41,7 +41,7 @@ const maxPartitions = 200_000
 export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], facts: KafkaTopicFacts): KafkaTopicPlan {
   const { kafka, listedBrokers, controllerEpoch } = facts
   const path = `brokers/topics/${name}`
-  const { base, isLive, id } = chooseTopic(name, onDisks, facts)
+  const { base, isLive, topicId: id } = chooseTopic(name, onDisks, facts)
   const source = isLive ? kafka.live : kafka.backup
   const isSameTopic = base.topic_id === readKafkaTopic(kafka.backup, name)?.topic_id
   const replicas = Map.groupBy(
@@ -51,7 +51,7 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
   const partitionNumbers = [...Object.keys(base.partitions).map(Number), ...replicas.keys()]
   const partitionCount = Math.min(maxPartitions, 1 + partitionNumbers.reduce((a, b) => Math.max(a, b), -1))
   // An earlier restore may have chosen its leaders from a shorter list.
-  const isFromRestore = isUnusedSinceRestore(kafka.live)
+  const isLiveFromRestore = isUnusedSinceRestore(kafka.live)
   const znodes = new Map([[`${path}/partitions`, '']])
   const assignment: Record<string, readonly number[]> = {}
 
@@ -75,30 +75,30 @@ export function planKafkaTopic(name: string, onDisks: readonly KafkaReplica[], f
     const isLeaderBehind = holderIds.some(broker => broker === liveState?.leader && !bestBrokers.includes(broker))
     if (
       copies.length === 0 ||
-      (hasLiveState && !isFromRestore && !isLeaderBehind && (kafka.mode === 'merge' || missingBrokers.length > 0))
+      (hasLiveState && !isLiveFromRestore && !isLeaderBehind && (kafka.mode === 'merge' || missingBrokers.length > 0))
     ) {
       assignment[partitionNumber] = assignedIds
       const stateJson = (hasLiveState ? kafka.live : kafka.backup).get(statePath)?.text
       if (stateJson !== undefined) setState(stateJson)
-      return { ...partitionPlan, leaderFrom: hasLiveState ? 'live' : 'backup' }
+      return { ...partitionPlan, leaderSource: hasLiveState ? 'live' : 'backup' }
     }
     const isr = newAssignment.filter(broker => bestBrokers.includes(broker))
     const [leader = -1] = isr
     const newEpoch = Math.max(backupEpoch, liveEpoch, 0, ...copies.map(replica => replica.epoch)) + kafkaEpochMargin
     assignment[partitionNumber] = newAssignment
     setState(JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: newEpoch, isr }))
-    return { ...partitionPlan, leaderFrom: 'disks', missingBrokers, leader }
+    return { ...partitionPlan, leaderSource: 'disks', missingBrokers, leader }
   })
 
-  if (isLive && partitions.every(({ leaderFrom }) => leaderFrom === 'live'))
-    return { partitions, znodes: 'live', followsDisks: false }
-  const followsDisks = id !== base.topic_id || JSON.stringify(assignment) !== JSON.stringify(base.partitions)
+  if (isLive && partitions.every(({ leaderSource }) => leaderSource === 'live'))
+    return { partitions, znodes: 'live', differsFromBackup: false }
+  const differsFromBackup = id !== base.topic_id || JSON.stringify(assignment) !== JSON.stringify(base.partitions)
   // A reassignment of the backup's time has ended since, and would remove replicas if it went on.
   const noReassignment = { adding_replicas: {}, removing_replicas: {} }
   const isMoving = !isLive && replicas.size > 0 && /"(adding|removing)_replicas":\{"/.test(source.get(path)?.text ?? '')
   const topicJson = JSON.stringify({ ...base, ...noReassignment, partitions: assignment, topic_id: id })
-  znodes.set(path, followsDisks || isMoving ? topicJson : (source.get(path)?.text ?? topicJson))
-  return { partitions, znodes, followsDisks }
+  znodes.set(path, differsFromBackup || isMoving ? topicJson : (source.get(path)?.text ?? topicJson))
+  return { partitions, znodes, differsFromBackup }
 }
 
 /**
@@ -109,22 +109,22 @@ function chooseTopic(
   name: string,
   onDisks: readonly KafkaReplica[],
   { kafka, isLiveCurrent, ids }: KafkaTopicFacts,
-): { readonly base: KafkaTopic; readonly isLive: boolean; readonly id: string | undefined } {
+): { readonly base: KafkaTopic; readonly isLive: boolean; readonly topicId: string | undefined } {
   const backupTopic = readKafkaTopic(kafka.backup, name)
   const liveTopic = isLiveCurrent ? readKafkaTopic(kafka.live, name) : undefined
   const hasSameId = backupTopic?.topic_id === undefined || backupTopic.topic_id === liveTopic?.topic_id
   const id = ids.get(name) ?? (liveTopic && (hasSameId || kafka.mode === 'merge') ? liveTopic : backupTopic)?.topic_id
-  if (liveTopic && id === liveTopic.topic_id) return { base: liveTopic, isLive: true, id }
-  if (backupTopic && id === backupTopic.topic_id) return { base: backupTopic, isLive: false, id }
+  if (liveTopic && id === liveTopic.topic_id) return { base: liveTopic, isLive: true, topicId: id }
+  if (backupTopic && id === backupTopic.topic_id) return { base: backupTopic, isLive: false, topicId: id }
   // A topic that was created again may have fewer partitions, and is not expected on a broker that has the old one.
   const formerTopic = backupTopic ?? liveTopic
   const { own = [], old = [] } = Object.groupBy(onDisks, ({ topicId }) => (isOtherTopicId(topicId, id) ? 'old' : 'own'))
   const expected = (formerTopic?.partitions[0] ?? []).filter(broker => !old.some(replica => replica.broker === broker))
   // No partition may be left without brokers, even if the list lacks it.
-  const firstPartition = own.reduce((min, { partition }) => Math.min(min, partition), maxPartitions)
+  const firstPartition = own.reduce((minPartition, { partition }) => Math.min(minPartition, partition), maxPartitions)
   const holdingBrokers = own.flatMap(({ partition, broker }) => (partition === firstPartition ? [broker] : []))
   const partitions = { 0: expected.length > 0 ? expected : holdingBrokers.toSorted((a, b) => a - b) }
-  return { base: { ...(formerTopic ?? { version: 3 }), partitions }, isLive: false, id }
+  return { base: { ...(formerTopic ?? { version: 3 }), partitions }, isLive: false, topicId: id }
 }
 
 const compareEnds = (a: KafkaReplica, b: KafkaReplica): number => Number(a.endOffset - b.endOffset)
@@ -139,7 +139,7 @@ export function findMostCompleteReplicas(replicas: readonly KafkaReplica[]): rea
   if (!latestReplica) return []
   const bestReplica = replicas
     .filter(replica => replica.epoch < 0 && compareEnds(replica, latestReplica) > 0)
-    .reduce((a, b) => (compareEnds(b, a) > 0 ? b : a), latestReplica)
+    .reduce((bestSoFar, replica) => (compareEnds(replica, bestSoFar) > 0 ? replica : bestSoFar), latestReplica)
   return replicas.filter(({ epoch, endOffset }) => epoch === bestReplica.epoch && endOffset === bestReplica.endOffset)
 }
 

@@ -45,25 +45,25 @@ function listAddedTopics(kafka: RestoredInstallation, diskTopics: Iterable<strin
   if (!backup.has('brokers/topics')) return []
   const liveZnodes: ApplicationZnodes = isLiveKafkaCurrent(kafka) ? kafka.live : new Map()
   // Without its settings, a rebuilt topic would lose messages by the brokers' default retention.
-  const canRebuild = (name: string) =>
-    covers(`brokers/topics/${name}`) && (covers(`config/topics/${name}`) || liveZnodes.has(`config/topics/${name}`))
+  const canRebuild = (topic: string) =>
+    covers(`brokers/topics/${topic}`) && (covers(`config/topics/${topic}`) || liveZnodes.has(`config/topics/${topic}`))
   return [...new Set([...listTopics(liveZnodes), ...[...diskTopics].filter(canRebuild)])]
-    .filter(name => !reservedTopics.includes(name) && !backup.has(`brokers/topics/${name}`))
-    .filter(name => !liveZnodes.has(`admin/delete_topics/${name}`))
+    .filter(topicName => !reservedTopics.includes(topicName) && !backup.has(`brokers/topics/${topicName}`))
+    .filter(topicName => !liveZnodes.has(`admin/delete_topics/${topicName}`))
     .sort()
 }
 
 /** Returns where a topic's settings come from. Those of a topic with another id are not its own. */
 function chooseSettings(
   kafka: RestoredInstallation,
-  name: string,
+  topic: string,
   id: string | undefined,
 ): 'backup' | 'kept' | 'rebuilt' {
   const { backup, live } = kafka
-  const backupTopic = readKafkaTopic(backup, name)
-  if (backup.has(`brokers/topics/${name}`) && !isOtherTopicId(backupTopic?.topic_id, id)) return 'backup'
-  const owner = readKafkaTopic(live, name) ?? backupTopic
-  const hasOwn = isLiveKafkaCurrent(kafka) && live.has(`config/topics/${name}`) && !isOtherTopicId(owner?.topic_id, id)
+  const backupTopic = readKafkaTopic(backup, topic)
+  if (backup.has(`brokers/topics/${topic}`) && !isOtherTopicId(backupTopic?.topic_id, id)) return 'backup'
+  const owner = readKafkaTopic(live, topic) ?? backupTopic
+  const hasOwn = isLiveKafkaCurrent(kafka) && live.has(`config/topics/${topic}`) && !isOtherTopicId(owner?.topic_id, id)
   return hasOwn ? 'kept' : 'rebuilt'
 }
 
@@ -73,7 +73,7 @@ export function planKafkaTopics(
   reports: readonly KafkaLogDirReport[],
   controllerEpoch: number,
   { isExact, keepsKafkaMessages }: ApplicationOptions,
-): ApplicationFindings & { readonly withMessages: readonly string[] } {
+): ApplicationFindings & { readonly topicsWithMessages: readonly string[] } {
   const { root, backup, live, covers } = kafka
   const isLiveCurrent = isLiveKafkaCurrent(kafka)
   const replicasByTopic = Map.groupBy(
@@ -82,41 +82,41 @@ export function planKafkaTopics(
   )
   const existingTopics = new Set([...listTopics(live), ...replicasByTopic.keys()])
   const keptInternal = internalTopics.filter(
-    name =>
+    topicName =>
       !isExact &&
       backup.has('brokers/topics') &&
-      (replicasByTopic.has(name) || (isLiveCurrent && live.has(`brokers/topics/${name}`))),
+      (replicasByTopic.has(topicName) || (isLiveCurrent && live.has(`brokers/topics/${topicName}`))),
   )
-  const usesList = !isExact && reports.length > 0
-  const addedTopics = new Set([...keptInternal, ...(usesList ? listAddedTopics(kafka, replicasByTopic.keys()) : [])])
+  const usesReports = !isExact && reports.length > 0
+  const addedTopics = new Set([...keptInternal, ...(usesReports ? listAddedTopics(kafka, replicasByTopic.keys()) : [])])
   const allTopics = [...new Set([...listTopics(backup), ...addedTopics])]
-  const coveredTopics = allTopics.filter(name => covers(`brokers/topics/${name}`))
-  const configTopics = allTopics.filter(name => covers(`config/topics/${name}`) && !internalTopics.includes(name))
-  const listedBrokers = new Set(reports.map(({ broker }) => broker))
+  const coveredTopics = allTopics.filter(topicName => covers(`brokers/topics/${topicName}`))
+  const configTopics = allTopics.filter(topic => covers(`config/topics/${topic}`) && !internalTopics.includes(topic))
+  const listedBrokers = new Set(reports.map(({ brokerId }) => brokerId))
   const ids = chooseKafkaTopicIds(
     kafka,
-    usesList ? [...new Set([...coveredTopics, ...configTopics])] : [],
+    usesReports ? [...new Set([...coveredTopics, ...configTopics])] : [],
     replicasByTopic,
     listedBrokers,
   )
   const { kept = [], rebuilt = [] } = Object.groupBy(configTopics, name => chooseSettings(kafka, name, ids.get(name)))
-  const staleReplicas = [...ids].flatMap(([name, chosenId]) =>
-    (replicasByTopic.get(name) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, chosenId)),
+  const staleReplicas = [...ids].flatMap(([topicName, chosenId]) =>
+    (replicasByTopic.get(topicName) ?? []).filter(({ topicId }) => isOtherTopicId(topicId, chosenId)),
   )
-  const willRemain = (name: string) => addedTopics.has(name) || getRestoredZnode(kafka, `brokers/topics/${name}`)
-  const lostTopics = [...existingTopics].filter(name => covers(`brokers/topics/${name}`) && !willRemain(name)).sort()
+  const willRemain = (topic: string) => addedTopics.has(topic) || getRestoredZnode(kafka, `brokers/topics/${topic}`)
+  const lostTopics = [...existingTopics].filter(topic => covers(`brokers/topics/${topic}`) && !willRemain(topic)).sort()
   const facts = { kafka, isLiveCurrent, listedBrokers, ids, controllerEpoch }
   const planByTopic = new Map(
     (isExact ? [] : coveredTopics).map(name => [name, planKafkaTopic(name, replicasByTopic.get(name) ?? [], facts)]),
   )
   const partitionPlans = [...planByTopic.values()].flatMap(topicPlan => topicPlan.partitions)
-  const topicsFollowingDisks = [...planByTopic].flatMap(([name, { followsDisks }]) =>
-    followsDisks && !rebuilt.includes(name) ? [name] : [],
+  const topicsFollowingDisks = [...planByTopic].flatMap(([topicName, { differsFromBackup }]) =>
+    differsFromBackup && !rebuilt.includes(topicName) ? [topicName] : [],
   )
   const risks = findLeaderRisks(root, partitionPlans, reports)
   const mayLoseNewTopics = !isLiveCurrent && reports.length === 0 && covers('brokers/topics')
   return {
-    withMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
+    topicsWithMessages: [...new Set([...listTopics(backup), ...listTopics(live)])].filter(
       // A lost topic that this restore or its list leaves out may come back with the next one, which takes its
       // settings for live ones.
       name =>
@@ -137,7 +137,7 @@ export function planKafkaTopics(
           `Topics that are newer than the backup are rebuilt from the disks, with an unlimited retention: ${formatNamesForNote(rebuilt)}.`,
         kept.length > 0 &&
           `Topics that are newer than the backup stay, with their live settings: ${formatNamesForNote(kept)}.`,
-        usesList &&
+        usesReports &&
           coveredTopics.length > 0 &&
           'Topics and partitions that are only on unlisted brokers or folders are not rebuilt.',
         lostTopics.length > 0 &&
@@ -178,7 +178,7 @@ function toEdits(
     else dataEdits.push([configPath, encodeKafkaConfig({ 'cleanup.policy': 'compact' })])
   }
   for (const topicName of keptTopics) keptPaths.push(`config/topics/${topicName}`)
-  for (const name of rebuiltTopics) dataEdits.push([`config/topics/${name}`, encodeKafkaConfig(keepAllMessages)])
+  for (const topic of rebuiltTopics) dataEdits.push([`config/topics/${topic}`, encodeKafkaConfig(keepAllMessages)])
   const leftOutPaths = listMatchingPaths(backup, 'brokers/topics/*/partitions/*').filter(path => {
     const znodes = planByTopic.get(path.split('/')[2] ?? '')?.znodes
     return znodes !== undefined && znodes !== 'live' && !znodes.has(path) && backup.has(`${path}/state`)
@@ -192,14 +192,14 @@ function toEdits(
 
 function describeLeaders(
   root: string,
-  partitions: readonly KafkaPartitionPlan[],
-  reports: readonly KafkaLogDirReport[],
+  partitionPlans: readonly KafkaPartitionPlan[],
+  logDirReports: readonly KafkaLogDirReport[],
 ): readonly string[] {
-  const { live = [], disks = [] } = Object.groupBy(partitions, ({ leaderFrom }) => leaderFrom)
+  const { live = [], disks = [] } = Object.groupBy(partitionPlans, ({ leaderSource }) => leaderSource)
   const leaderTexts = [...Map.groupBy(disks, ({ leader }) => leader)].map(
-    ([leader, ledPartitions]) => `broker ${leader} leads ${formatShortList(ledPartitions.map(({ name }) => name))}`,
+    ([leaderId, ledPartitions]) => `broker ${leaderId} leads ${formatShortList(ledPartitions.map(({ name }) => name))}`,
   )
-  const formatListTime = () => new Date(Math.min(...reports.map(({ timeMs }) => timeMs))).toISOString()
+  const formatListTime = () => new Date(Math.min(...logDirReports.map(({ timeMs }) => timeMs))).toISOString()
   return omitFalse(
     live.length > 0 &&
       `${nameKafka(root)} keeps the live leaders, in-sync replicas and epochs of ${formatCount(live.length, 'partition')}.`,
@@ -210,30 +210,30 @@ function describeLeaders(
 
 function findLeaderRisks(
   root: string,
-  partitions: readonly KafkaPartitionPlan[],
+  partitionPlans: readonly KafkaPartitionPlan[],
   reports: readonly KafkaLogDirReport[],
 ): readonly ApplicationRisk[] {
   const hasReports = reports.length > 0
   const { unknownKafkaLeaders, missingKafkaReplicas } = applicationRisks
   const formatPartitions = (partitionSubset: readonly KafkaPartitionPlan[]) =>
     `${formatCount(partitionSubset.length, 'partition')} of ${nameKafka(root)} (${formatShortList(partitionSubset.map(({ name }) => name))})`
-  const listSuggestions = reports.some(({ source }) => source)
+  const relistSuggestions = reports.some(({ source }) => source)
     ? ['add the brokers and folders that are missing to --kafka-brokers']
     : [
         prefixSuggestion('in place of the list, ', kafkaBrokersSuggestion),
         suggest`or, for each broker or folder that the list lacks:  ${listKafkaReplicasCommand}`,
       ]
-  const guessedPartitions = partitions.filter(({ leaderFrom }) => leaderFrom === 'backup')
-  const partial = partitions.filter(({ missingBrokers }) => missingBrokers.length > 0)
+  const guessedPartitions = partitionPlans.filter(({ leaderSource }) => leaderSource === 'backup')
+  const partial = partitionPlans.filter(({ missingBrokers }) => missingBrokers.length > 0)
   const brokerLabels = [...new Set(partial.flatMap(({ missingBrokers }) => missingBrokers))].map(id => `broker ${id}`)
   const acceptSuggestion = suggest`or, if those disks are lost, add:  --accept ${missingKafkaReplicas}`
-  const omitted = new Map(reports.flatMap(({ source }) => (source?.omitted ? [[source.host, source.omitted]] : [])))
+  const dirsByHost = new Map(reports.flatMap(({ source }) => (source?.omitted ? [[source.host, source.omitted]] : [])))
   const risks: readonly (ApplicationRisk | false)[] = [
     guessedPartitions.length > 0 && {
       name: unknownKafkaLeaders,
       description: `${hasReports ? 'No listed broker has' : 'Only the brokers know which of them has all messages of'} ${formatPartitions(guessedPartitions)}. The backup's leaders and epochs may be stale: followers would drop messages, or stay out of sync.`,
       suggestions: [
-        ...(hasReports ? listSuggestions : listKafkaReplicasSuggestions),
+        ...(hasReports ? relistSuggestions : listKafkaReplicasSuggestions),
         ...omitFalse(
           hasReports && 'or, if the topic was deleted before the backup, move what is left of it out of log.dirs',
         ),
@@ -246,12 +246,12 @@ function findLeaderRisks(
     partial.length > 0 && {
       name: missingKafkaReplicas,
       description: `The list lacks the replicas on ${formatShortList(brokerLabels)} of ${formatPartitions(partial)}. Messages that are only there would be deleted.`,
-      suggestions: [...listSuggestions, acceptSuggestion],
+      suggestions: [...relistSuggestions, acceptSuggestion],
     },
-    ...[...omitted].map(([host, omittedDirs]) => ({
+    ...[...dirsByHost].map(([host, omittedDirs]) => ({
       name: missingKafkaReplicas,
       description: `The log.dirs on ${host} also have ${formatShortList(omittedDirs)}, which --kafka-brokers lacks. Topics that are only there would be lost.`,
-      suggestions: [...listSuggestions, acceptSuggestion],
+      suggestions: [...relistSuggestions, acceptSuggestion],
     })),
   ]
   return risks.filter(risk => risk !== false)

@@ -14,10 +14,10 @@ function parseJson<T>(schema: z.ZodType<T>, znode: ApplicationZnode | undefined)
 
 const brokerSchema = z.object({ host: z.string().nullish(), endpoints: z.array(z.string()).optional() })
 
-export function nameKafkaBroker(id: string, znodes: ApplicationZnodes): string {
-  const broker = parseJson(brokerSchema, znodes.get(`brokers/ids/${id}`))
-  const address = broker?.endpoints?.[0]?.split('://')[1] ?? broker?.host
-  return `broker ${id}${address ? ` on ${address}` : ''}`
+export function nameKafkaBroker(brokerId: string, znodes: ApplicationZnodes): string {
+  const brokerRegistration = parseJson(brokerSchema, znodes.get(`brokers/ids/${brokerId}`))
+  const address = brokerRegistration?.endpoints?.[0]?.split('://')[1] ?? brokerRegistration?.host
+  return `broker ${brokerId}${address ? ` on ${address}` : ''}`
 }
 
 const clusterIdZnodeSchema = z.object({ id: z.string() })
@@ -33,8 +33,8 @@ const producerIdBlockSchema = z.object({ block_end: z.string().regex(/^\d{1,19}$
 export function readLastProducerId(znodes: ApplicationZnodes): bigint | undefined {
   const znode = znodes.get('latest_producer_id_block')
   if (znode?.text === '') return -1n
-  const blockEnd = parseJson(producerIdBlockSchema, znode)?.block_end
-  return blockEnd === undefined ? undefined : BigInt(blockEnd)
+  const blockEndText = parseJson(producerIdBlockSchema, znode)?.block_end
+  return blockEndText === undefined ? undefined : BigInt(blockEndText)
 }
 
 const restoredBlockSchema = z.object({ broker: z.literal(-1) })

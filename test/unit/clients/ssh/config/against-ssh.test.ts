@@ -69,7 +69,7 @@ async function compare(generated: GeneratedConfig): Promise<'agrees' | 'names th
   const route = await resolveSshRoute(node, { identities: [], knownHosts: [], config }, files).catch(
     (error: Error) => error,
   )
-  const notes = route instanceof Error ? [] : route.flatMap(hop => hop.notes)
+  const notes = route instanceof Error ? [] : route.flatMap(hop => hop.configNotes)
   let theirs: ReturnType<typeof routeWithSsh>
   try {
     theirs = routeWithSsh(config, destination)

@@ -24,7 +24,7 @@ function read(text: string, host = 'm1', others: Readonly<Record<string, string>
   return resolveSshHostSettings(join(folder, config), { host }, createSshFileCache())
 }
 
-const through = (...hosts: readonly string[]) => ({ proxyJump: { hosts }, proxyCommand: undefined })
+const through = (...jumpHosts: readonly string[]) => ({ proxyJump: { jumpHosts }, proxyCommand: undefined })
 
 test('the first value counts, and identity files add up', async () => {
   const text = `
@@ -52,11 +52,11 @@ Host *
     notes: [],
   })
   expect(await read(text, 'm2')).toMatchObject({ port: 22, proxyJump: undefined })
-  expect(await read(text, 'x')).toMatchObject({ host: 'x', hasUser: false, identityFiles: ['~/.ssh/b'] })
+  expect(await read(text, 'x')).toMatchObject({ host: 'x', hasExplicitUser: false, identityFiles: ['~/.ssh/b'] })
 })
 
 test.each([
-  ['Host m1?\n User wrong', { hasUser: false }],
+  ['Host m1?\n User wrong', { hasExplicitUser: false }],
   ['Host m*\n HostName %h.corp.example\nMatch host m*.corp.example\n ProxyJump bastion', through('bastion')],
   ['HostName M1.corp.example\nMatch host m1.CORP.example\n Port 2200', { host: 'm1.corp.example', port: 2200 }],
   ['Host m1\n ProxyJump bastion\nHost *\n ProxyCommand nc %h %p', through('bastion')],

@@ -83,11 +83,11 @@ const willing: Behaviour = (chunk, socket, count) =>
   count === 0 ? socket.write(grant(timeoutMs)) : refuse(chunk, socket)
 
 async function open(
-  dial: Parameters<typeof openZookeeperSession>[0]['dial'],
+  endpoints: Parameters<typeof openZookeeperSession>[0]['endpoints'],
   more: { resume?: ZookeeperSession['credentials'] } = {},
 ) {
   const states: SessionState[] = []
-  const session = await openZookeeperSession({ dial, timeoutMs, clock, ...more })
+  const session = await openZookeeperSession({ endpoints, timeoutMs, clock, ...more })
   session.listen(state => states.push(state))
   sessions.push(session)
   return { session, states }
@@ -100,7 +100,7 @@ test('a server that takes the connection and says nothing is left for the next o
   await greeted.promise
 
   expect(await advanceUntil(() => m2.connect.mock.calls.length > 0)).toBeLessThan(timeoutMs)
-  expect((await opening).session.state).toEqual({ kind: 'connected', to: 'm2' })
+  expect((await opening).session.state).toEqual({ kind: 'connected', serverName: 'm2' })
 })
 
 test('a dial that never comes back does not hold up the next one', async () => {
@@ -110,7 +110,7 @@ test('a dial that never comes back does not hold up the next one', async () => {
 
   await advanceUntil(() => m2.connect.mock.calls.length > 0)
 
-  expect((await opening).session.state).toEqual({ kind: 'connected', to: 'm2' })
+  expect((await opening).session.state).toEqual({ kind: 'connected', serverName: 'm2' })
 })
 
 test('servers that are no ZooKeeper are named with what they said', async () => {
@@ -132,7 +132,7 @@ test('an answer longer than any ZooKeeper would give drops the line, not the pro
   const { session, states } = await open([await server('m1', liar), await server('m2', willing)])
   expect(await session.exists('/')).toBeUndefined()
   expect(states).toContainEqual({ kind: 'suspended' })
-  expect(session.state).toEqual({ kind: 'connected', to: 'm2' })
+  expect(session.state).toEqual({ kind: 'connected', serverName: 'm2' })
 })
 
 test('an answer to another request, or one that ends too early, drops the line', async () => {
@@ -151,7 +151,7 @@ test('an answer to another request, or one that ends too early, drops the line',
   const m3 = await server('m3', willing)
   const { session } = await open([await server('m1', wrongXid), await server('m2', truncated), m3])
   expect(await session.exists('/')).toBeUndefined()
-  expect(session.state).toEqual({ kind: 'connected', to: 'm3' })
+  expect(session.state).toEqual({ kind: 'connected', serverName: 'm3' })
 })
 
 test('an error code that the library does not know has words, and keeps the line', async () => {
@@ -166,7 +166,7 @@ test('an error code that the library does not know has words, and keeps the line
   const { session } = await open([await server('m1', strange)])
   await expect(session.create('/a', Buffer.alloc(0), 'persistent')).rejects.toThrow(/create \/a: .*SessionMoved/)
   await expect(session.exists('/a')).rejects.toThrow(/SessionMoved/)
-  expect(session.state).toEqual({ kind: 'connected', to: 'm1' })
+  expect(session.state).toEqual({ kind: 'connected', serverName: 'm1' })
 })
 
 test('a frame cut in two by a lost line does not spoil the next line', async () => {
@@ -176,7 +176,7 @@ test('a frame cut in two by a lost line does not spoil the next line', async () 
   }
   const { session } = await open([await server('m1', half), await server('m2', willing)])
   expect(await session.exists('/')).toBeUndefined()
-  expect(session.state).toEqual({ kind: 'connected', to: 'm2' })
+  expect(session.state).toEqual({ kind: 'connected', serverName: 'm2' })
 })
 
 test('a server that freezes after the handshake is left before the session can expire', async () => {
@@ -184,7 +184,7 @@ test('a server that freezes after the handshake is left before the session can e
   const { session } = await open([await server('m1', freezes), await server('m2', willing)])
 
   expect(await advanceUntil(() => session.state.kind !== 'connected')).toBeLessThan(timeoutMs)
-  await until('the next server', () => session.state.kind === 'connected' && session.state.to === 'm2')
+  await until('the next server', () => session.state.kind === 'connected' && session.state.serverName === 'm2')
 })
 
 test('a change that was under way when the line went is never sent again', async () => {
@@ -199,8 +199,8 @@ test('a change that was under way when the line went is never sent again', async
     void (count === 0 ? socket.write(grant(timeoutMs)) : socket.destroy())
   const { session } = await open([await server('m1', counts(hangsUp)), await server('m2', counts(willing))])
   const error = await thrownBy(ZookeeperConnectionLostError, session.create('/a', Buffer.alloc(0), 'persistent'))
-  expect(error.sent).toBe(true)
-  await until('the next server', () => session.state.kind === 'connected' && session.state.to === 'm2')
+  expect(error.wasRequestSent).toBe(true)
+  await until('the next server', () => session.state.kind === 'connected' && session.state.serverName === 'm2')
   await session.exists('/')
   expect(creates).toHaveLength(1)
 })
@@ -218,7 +218,7 @@ test('a change asked for while no server is there fails as never sent', async ()
   await until('the lost line', () => session.state.kind !== 'connected')
   const failing = thrownBy(ZookeeperConnectionLostError, session.multi([{ remove: '/a', version: 0 }], 50))
   await vi.advanceTimersByTimeAsync(50)
-  expect((await failing).sent).toBe(false)
+  expect((await failing).wasRequestSent).toBe(false)
 })
 
 test('a session that the server calls expired is over, for requests under way too', async () => {

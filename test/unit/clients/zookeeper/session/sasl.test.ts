@@ -74,11 +74,11 @@ test.each([
       done()
     },
   })
-  const dial = [{ name: 'zk1', connect: async () => withSaslLogin(server, credentials) }]
+  const endpoints = [{ name: 'zk1', connect: async () => withSaslLogin(server, credentials) }]
 
   const error = await thrownBy(
     AuthFailedError,
-    openBatchClient({ dial, timeoutMs: 60_000, auth: new Secret('me:mine') }),
+    openBatchClient({ endpoints, timeoutMs: 60_000, auth: new Secret('me:mine') }),
   )
 
   expect(error.message).toMatch(says)

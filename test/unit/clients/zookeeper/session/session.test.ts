@@ -36,14 +36,14 @@ let ensemble: Ensemble
 const sessions: ZookeeperSession[] = []
 
 async function open(more: Partial<SessionOptions> = {}): Promise<ZookeeperSession> {
-  const session = await openZookeeperSession({ dial: ensemble.members, timeoutMs, clock: bootTimeClock, ...more })
+  const session = await openZookeeperSession({ endpoints: ensemble.members, timeoutMs, clock: bootTimeClock, ...more })
   sessions.push(session)
   return session
 }
 
 function memberOf(session: ZookeeperSession): EnsembleMember {
   const { state } = session
-  const member = ensemble.members.find(({ name }) => state.kind === 'connected' && state.to === name)
+  const member = ensemble.members.find(({ name }) => state.kind === 'connected' && state.serverName === name)
   if (!member) throw new Error('not connected')
   return member
 }
@@ -106,7 +106,7 @@ real('a multi happens whole or not at all, and version 0 means version 0', async
 
 real('what is guarded is refused with NoAuth, and opens with the password', async () => {
   const auth = new Secret('dcos-master:secret1')
-  const owner = await openBatchClient({ dial: ensemble.members, timeoutMs, auth })
+  const owner = await openBatchClient({ endpoints: ensemble.members, timeoutMs, auth })
   await owner.call(opCodes.create, 'create', to =>
     writeAcl(to.string('/guarded').buffer(text('x')), [{ perms: 31, scheme: 'auth', id: '' }]).int(0),
   )
@@ -134,7 +134,7 @@ real('a session outlives the kill of its server, with its ephemeral znodes', asy
 })
 
 real('a frozen server is left for the next one before the session can expire', async () => {
-  const session = await open({ dial: await followersFirst() })
+  const session = await open({ endpoints: await followersFirst() })
   await session.create('/through-freeze', text(''), 'ephemeral')
   const frozen = memberOf(session)
 
@@ -142,7 +142,7 @@ real('a frozen server is left for the next one before the session can expire', a
   try {
     await until('another server', () => {
       const { state } = session
-      return state.kind === 'connected' && state.to !== frozen.name
+      return state.kind === 'connected' && state.serverName !== frozen.name
     })
     expect((await session.exists('/through-freeze'))?.ephemeralOwner).toBe(session.id)
   } finally {
@@ -151,7 +151,7 @@ real('a frozen server is left for the next one before the session can expire', a
 })
 
 real('a session outlives a frozen leader and the election after it', async () => {
-  const session = await open({ dial: (await followersFirst()).toReversed() })
+  const session = await open({ endpoints: (await followersFirst()).toReversed() })
   await session.create('/through-election', text(''), 'ephemeral')
   const { id } = session
   const leader = memberOf(session)
@@ -172,11 +172,11 @@ real('a session outlives a frozen leader and the election after it', async () =>
 })
 
 real('a new session does not hang on a frozen first server', async () => {
-  const dial = await followersFirst()
-  const [first] = dial
+  const endpoints = await followersFirst()
+  const [first] = endpoints
   first?.freeze()
   try {
-    const session = await open({ dial })
+    const session = await open({ endpoints })
     expect(memberOf(session)).not.toBe(first)
   } finally {
     first?.thaw()
@@ -190,7 +190,7 @@ real('with saved credentials another line has the session, and its ephemeral zno
   first.detach()
 
   const session = await resumeOrOpenSession({
-    dial: ensemble.members,
+    endpoints: ensemble.members,
     timeoutMs,
     clock: bootTimeClock,
     resume: credentials,
@@ -206,7 +206,7 @@ real('credentials of a session that has ended are told, and a fresh session is o
   await first.create('/gone', text(''), 'ephemeral')
   const { credentials } = first
   await first.close()
-  const options = { dial: ensemble.members, timeoutMs, clock: bootTimeClock, resume: credentials }
+  const options = { endpoints: ensemble.members, timeoutMs, clock: bootTimeClock, resume: credentials }
 
   await expect(openZookeeperSession(options)).rejects.toThrow(SessionExpiredError)
   const session = await resumeOrOpenSession(options)
@@ -217,7 +217,7 @@ real('credentials of a session that has ended are told, and a fresh session is o
 })
 
 real('a session that nobody speaks for expires, and re-attaching says so', async () => {
-  const options = { dial: ensemble.members, timeoutMs: timeoutMs / 2, clock: bootTimeClock }
+  const options = { endpoints: ensemble.members, timeoutMs: timeoutMs / 2, clock: bootTimeClock }
   const left = await open(options)
   await left.create('/left', text(''), 'ephemeral')
   const { credentials } = left

@@ -94,10 +94,10 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
   }
 
   async function copy(interfere: Interference, { limits, chroot = '' }: CopyOptions = {}) {
-    const dial = [{ name: 'zk1', connect: (timeoutMs: number) => connect(interfere, timeoutMs) }]
+    const endpoints = [{ name: 'zk1', connect: (timeoutMs: number) => connect(interfere, timeoutMs) }]
     const dump = await dumpAllZnodesThroughApi(
       async work => {
-        const client = await openBatchClient({ dial, timeoutMs: hangLimitMs, chroot })
+        const client = await openBatchClient({ endpoints, timeoutMs: hangLimitMs, chroot })
         return work(client).finally(() => client.close())
       },
       new AbortController().signal,
@@ -105,7 +105,7 @@ describe('a copy with a watch', unless(ensembleUnavailable), () => {
     )
     const lines = await toLines(dump.bytes())
     await parseZnodeApiDump(bytesToStream(Buffer.from(`${lines.join('\n')}\n`)), () => {})
-    return { ...dump, lines, unproven: dump.claim.claim === 'except' ? [...dump.claim.changed].sort() : [] }
+    return { ...dump, lines, unproven: dump.claim.claim === 'except' ? [...dump.claim.changedPaths].sort() : [] }
   }
 
   const differences = ({ lines }: { lines: readonly string[] }) =>

@@ -60,7 +60,7 @@ describe(name, unless(why), () => {
     expect(lines.slice(1).filter(isOurs).toSorted()).toEqual((await printed(files)).filter(isOurs).toSorted())
     expect(JSON.parse(lines[0] ?? '')).toMatchObject({ znodes: lines.length - 1, claim: 'exact', way: 'api' })
     const sizes = lines.slice(1).map(line => Buffer.from(JSON.parse(line).dataBase64 ?? '', 'base64').length)
-    expect(copy.largest.bytes).toBe(Math.max(...sizes))
+    expect(copy.largest.dataBytes).toBe(Math.max(...sizes))
   })
 
   test('dcosctl itself is left out', async () => {
@@ -103,8 +103,8 @@ describe(name, unless(why), () => {
 
     expect(copy.claim).toMatchObject({ claim: 'except' })
     if (copy.claim.claim !== 'except') return
-    expect(copy.claim.changed.length).toBeGreaterThan(0)
-    expect(copy.claim.changed.filter(path => !/\/busy\d+\/n[012]$/.test(path))).toEqual([])
+    expect(copy.claim.changedPaths.length).toBeGreaterThan(0)
+    expect(copy.claim.changedPaths.filter(path => !/\/busy\d+\/n[012]$/.test(path))).toEqual([])
     expect(await parseZnodeApiDump(copy.bytes(), () => {})).toMatchObject({ claim: 'except', znodes: copy.znodes })
   })
 

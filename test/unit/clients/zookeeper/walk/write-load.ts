@@ -78,7 +78,7 @@ export class WriteLoad {
   async fill(dataOf: (index: number) => string | Buffer = String): Promise<void> {
     const folders = ['', '/queue', '/locks'].map(name => toCreate(`${this.#top}${name}`))
     await write(this.#client, ...folders, ...this.#subtree().map(path => toCreate(path)))
-    const limiter = new InFlightRequestLimiter({ requests: 4, bytes: 1 })
+    const limiter = new InFlightRequestLimiter({ maxRequests: 4, maxBytes: 1 })
     for (let from = 0; from < this.#znodes; from += perFolder / 2) {
       const indexes = Array.from({ length: Math.min(perFolder / 2, this.#znodes - from) }, (_, at) => from + at)
       const folder = from % perFolder === 0 ? [toCreate(`${this.#top}/folder-${from / perFolder}`)] : []

@@ -44,7 +44,7 @@ describe('taking', () => {
     const masters = mastersOnDisk()
     writeFileSync(`${masters.folder('m2')}/token`, '41 an-older-run\n')
 
-    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), tokenFloor: 12 })
+    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), zkToken: 12 })
 
     expect(claim.hold.token).toBe(42)
     expect(['m1', 'm2', 'm3'].map(master => JSON.parse(masters.claimOn(master) ?? '{}'))).toEqual(
@@ -66,7 +66,7 @@ describe('taking', () => {
   test("ZooKeeper's token counts where it could be read", async () => {
     const masters = mastersOnDisk()
 
-    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), tokenFloor: 12 })
+    const claim = await acquireDiskLock(masters.ctx, { ...run('r1'), zkToken: 12 })
 
     expect(claim.hold.token).toBe(13)
   })

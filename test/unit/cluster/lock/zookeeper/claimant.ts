@@ -13,7 +13,7 @@ const dial = ports.map(port => ({
     return socket
   },
 }))
-const session = await openZookeeperSession({ dial, timeoutMs: 12_000, clock: bootTimeClock })
+const session = await openZookeeperSession({ endpoints: dial, timeoutMs: 12_000, clock: bootTimeClock })
 const who = { user: 'ana', host: 'laptop-a', pid: process.pid }
 const { hold } = await acquireZookeeperLock({
   session,

@@ -55,7 +55,7 @@ let ensemble: Ensemble
 const sessions: ZookeeperSession[] = []
 
 async function open(more: Partial<SessionOptions> = {}): Promise<ZookeeperSession> {
-  const session = await openZookeeperSession({ dial: ensemble.members, timeoutMs, clock, ...more })
+  const session = await openZookeeperSession({ endpoints: ensemble.members, timeoutMs, clock, ...more })
   sessions.push(session)
   return session
 }
@@ -114,7 +114,7 @@ real('a claim says who, where, since when, and is gone after its release', async
 
   await claim.release()
   expect(await readLockState(session)).toEqual({ claim: undefined, holder: undefined })
-  expect((await session.children(lockZnodePaths.root)).toSorted()).toEqual(['reading', 'token'])
+  expect((await session.children(lockZnodePaths.rootPath)).toSorted()).toEqual(['reading', 'token'])
 })
 
 real('a second operator is refused and told who has it, while it runs and while it is paused', async () => {
@@ -198,7 +198,7 @@ real('after kill -9 the claim is taken up at once with the saved credentials', a
   await once(child, 'exit')
   await expect(resume(await open(), 'r1')).rejects.toThrow(ClusterLockedError) // without them, its ghost still drives
 
-  const session = await resumeOrOpenSession({ dial: ensemble.members, timeoutMs, clock, resume: credentials })
+  const session = await resumeOrOpenSession({ endpoints: ensemble.members, timeoutMs, clock, resume: credentials })
   sessions.push(session)
   const claim = await resume(session, 'r1')
 
@@ -225,7 +225,7 @@ real('a second process on the same workstation can not take a run from one that 
 real('a claim is known to be ours, and a release to be done, although the answer was lost', async () => {
   const ways = ensemble.members.map(faultyWay)
   const multi = (path: string) => (frame: Buffer) => frame.readInt32BE(8) === 14 && frame.includes(path)
-  const session = await open({ dial: ways })
+  const session = await open({ endpoints: ways })
   const lines: string[] = []
   session.listen(({ kind }) => lines.push(kind))
 
@@ -235,7 +235,7 @@ real('a claim is known to be ours, and a release to be done, although the answer
   expect(claim.hold.token).toBe((await readLockState(session)).claim?.node.token)
 
   const { state } = session
-  const way = ways.find(({ name }) => state.kind === 'connected' && state.to === name)
+  const way = ways.find(({ name }) => state.kind === 'connected' && state.serverName === name)
   for (const other of ways) other.loseAnswerTo(() => false)
   way?.loseAnswerTo(multi(lockZnodePaths.holder))
   await claim.release()
@@ -254,7 +254,7 @@ real('without credentials the ghost of the crashed driver is waited for', async 
 
 real('a driver cut off from all servers knows that it lost before a second one can adopt', async () => {
   const ways = ensemble.members.map(faultyWay)
-  const session = await open({ dial: ways, timeoutMs: shortTimeoutMs })
+  const session = await open({ endpoints: ways, timeoutMs: shortTimeoutMs })
   const claim = await take(session, 'r1')
   const rival = await open()
   let lostAt = Number.POSITIVE_INFINITY
@@ -275,7 +275,7 @@ real('a driver cut off from all servers knows that it lost before a second one c
 
 real('a driver cut off in the middle of a quiet hour loses no later than one cut off at once', async () => {
   const ways = ensemble.members.map(faultyWay)
-  const session = await open({ dial: ways, timeoutMs: shortTimeoutMs })
+  const session = await open({ endpoints: ways, timeoutMs: shortTimeoutMs })
   const claim = await take(session, 'r1')
   const rival = await open()
   const start = performance.now()
@@ -321,7 +321,7 @@ real('the server of the driver freezes: the claim is kept over to the next serve
   const session = await open()
   const claim = await take(session, 'r1')
   const { state } = session
-  const frozen = ensemble.members.find(member => state.kind === 'connected' && state.to === member.name)
+  const frozen = ensemble.members.find(member => state.kind === 'connected' && state.serverName === member.name)
 
   frozen?.freeze()
   try {

@@ -187,7 +187,7 @@ export class Machine {
   #ports(point: () => Promise<void>): EnginePorts<Action, Check, ClusterContext> {
     const never = new AbortController().signal
     return {
-      identity: { user: 'ann', host: 'control-1', pid: 7 },
+      processIdentity: { user: 'ann', host: 'control-1', pid: 7 },
       ctx: this.cluster.ctx,
       performers: actionHandlers,
       checkers: gateChecks,
@@ -199,7 +199,7 @@ export class Machine {
           await point()
         },
       },
-      hold: { token: 1, lossSignal: never, assertHeld: async () => {} },
+      lock: { token: 1, lossSignal: never, assertHeld: async () => {} },
       interruption: { stop: never, detach: never },
       stepEnded: () => {},
       emit: () => {},

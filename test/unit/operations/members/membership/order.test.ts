@@ -35,14 +35,14 @@ function order(start: ModelStart, changes: readonly MembershipChange[], canRecon
 
 const plan = (...args: Parameters<typeof order>) =>
   buildMembershipPlan(order(...args), {
-    ...{ cluster: file.cluster, timeouts: getGateTimeouts(file), accepted: [], withoutUnit: [], title: '', notes: [] },
+    ...{ cluster: file.cluster, timeouts: getGateTimeouts(file), accepted: [], noUnitNodes: [], title: '', notes: [] },
     ...{
-      backup: [],
-      donor: 'zk1',
+      backupSteps: [],
+      donorNode: 'zk1',
       newMachines: [],
-      edits: new Map(),
+      editsByNode: new Map(),
       unreachableNodes: args[0].dead,
-      standalone: undefined,
+      standaloneNode: undefined,
     },
   })
 
@@ -80,7 +80,7 @@ test('in every state of every plan, any two quorums overlap, and each has every 
     }
     const leavers = listAlive(start).filter(name => members[Number(name.slice(2)) - 1]?.leaves)
     const changes = emptied
-      ? [{ kind: 'refill', server: emptied, unusedId: 9 } as const]
+      ? [{ kind: 'refill', server: emptied, unusedServerId: 9 } as const]
       : [
           ...start.dead.map(remove),
           ...joiners.map((given, index) => add(7 + index, limit(given))),

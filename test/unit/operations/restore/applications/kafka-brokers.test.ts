@@ -113,7 +113,7 @@ describe('log.dirs', () => {
     write('k1/etc/server.properties', settings)
     write('k1/opt/config/server.properties', 'broker.id=0\nlog.dirs=ROOT/k1/tmp/kafka-logs\n')
 
-    expect(await list('k1')).toMatchObject([{ broker: 1 }])
+    expect(await list('k1')).toMatchObject([{ brokerId: 1 }])
   })
 
   test('are all found, also on a disk that is not searched', async () => {
@@ -155,7 +155,7 @@ describe('log.dirs', () => {
 
     const [, advised = ''] = /in use: {2}(.*)/.exec(await refusalOf('k1')) ?? []
 
-    expect((await list(advised)).map(({ broker }) => broker).sort()).toEqual([1, 2])
+    expect((await list(advised)).map(({ brokerId }) => brokerId).sort()).toEqual([1, 2])
   })
 
   test.for(['has data', 'is not mounted'])('that are named without one that %s need an acceptance', async disk => {
@@ -164,10 +164,10 @@ describe('log.dirs', () => {
     symlinkSync('data', at('k1/link'))
     write('k1/etc/server.properties', 'log.dirs=ROOT/k1/link,ROOT/k1/more')
     write('k1/etc/sample.properties', 'log.dirs=ROOT/k1/sample')
-    const kafkaReplicas = await list('k1:ROOT/k1/data,k2:ROOT/k2/data')
+    const kafkaLogDirReports = await list('k1:ROOT/k1/data,k2:ROOT/k2/data')
     const restore = {
       live: [empty],
-      options: { kafkaReplicas, keepsKafkaMessages: true, backupTimeMs: 0, nowMs: Date.now() },
+      options: { kafkaLogDirReports, keepsKafkaMessages: true, backupTimeMs: 0, nowMs: Date.now() },
     }
     const says = `The log.dirs on k1 also have ${at('k1/more')}, which`
 
@@ -227,9 +227,9 @@ test('a master is reached through the login that identifies it', async () => {
 
 test('a host is followed by its folders, in one entry or in several', () => {
   expect(parseKafkaBrokers('a,b:/1, /2,10.0.0.3,b:/3')).toEqual([
-    { host: 'a', folders: [] },
-    { host: 'b', folders: ['/1', '/2', '/3'] },
-    { host: '10.0.0.3', folders: [] },
+    { host: 'a', logDirs: [] },
+    { host: 'b', logDirs: ['/1', '/2', '/3'] },
+    { host: '10.0.0.3', logDirs: [] },
   ])
 })
 

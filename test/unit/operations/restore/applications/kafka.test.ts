@@ -136,12 +136,12 @@ describe('with the live tree', () => {
 
 describe('with --kafka-brokers', () => {
   function seen(list: string, { timeMs = listedAtSeconds * 1000, changedMs = listedAtSeconds * 1000 } = {}): Restore {
-    const kafkaReplicas = parseKafkaReplicaReport(list).map(report => ({
+    const kafkaLogDirReports = parseKafkaReplicaReport(list).map(report => ({
       ...report,
       timeMs,
-      source: { host: `k${report.broker}`, path: '/data', changedMs },
+      source: { host: `k${report.brokerId}`, path: '/data', changedMs },
     }))
-    return { live: [empty], accept: [retention], options: { kafkaReplicas } }
+    return { live: [empty], accept: [retention], options: { kafkaLogDirReports } }
   }
 
   test('it is offered before the list', () => {
@@ -423,7 +423,7 @@ test('a migration to KRaft needs an acceptance', () => {
 })
 
 test('a copy at a path that nobody uses is exact', () => {
-  const found = assess({ from: move(backup, '/kafka', '/copy'), live: [running], root: '/copy', isCopy: true })
+  const found = assess({ from: move(backup, '/kafka', '/copy'), live: [running], root: '/copy', isToOtherPath: true })
 
   expect(found).toMatchObject({ edits: undefined, stoppedApps: [], text: expect.stringContaining('an exact copy') })
 })

@@ -112,7 +112,7 @@ export function assess(restore: Restore): ApplicationsAssessment & { readonly te
     {
       isExact: false,
       keepsKafkaMessages: false,
-      kafkaReplicas: replicas === undefined ? [] : parseKafkaReplicaReport(replicas),
+      kafkaLogDirReports: replicas === undefined ? [] : parseKafkaReplicaReport(replicas),
       backupTimeMs,
       nowMs: (listedAtSeconds + 60) * 1000,
       ...options,

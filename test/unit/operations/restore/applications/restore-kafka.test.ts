@@ -207,7 +207,7 @@ describe('by path', unless(ensembleUnavailable), () => {
 
 describe('all of ZooKeeper', () => {
   const treesOf = async (live: 'running' | 'stopped' | undefined) =>
-    live ? [{ members: ['zk1'], znodes: 0, serverVersion: '3.8.6', state: await readRecordedTree(live) }] : []
+    live ? [{ members: ['zk1'], znodes: 0, serverVersion: '3.8.6', dataTree: await readRecordedTree(live) }] : []
 
   async function plan(live: 'running' | 'stopped' | undefined, flags: Partial<RestoreFlags>) {
     const ctx = connectingTo(await withBackup(fakeEnsemble().ctx), () =>

@@ -58,7 +58,12 @@ export function realServer(): {
       return found()
     },
     async pipe(auth, chroot = '') {
-      const pipe = await openBatchClient({ dial: [found()], timeoutMs: hangLimitMs, chroot, ...(auth ? { auth } : {}) })
+      const pipe = await openBatchClient({
+        endpoints: [found()],
+        timeoutMs: hangLimitMs,
+        chroot,
+        ...(auth ? { auth } : {}),
+      })
       pipes.push(pipe)
       return pipe
     },
@@ -86,7 +91,12 @@ export const restored = (
   rule = overwrite,
   hasCredentials = false,
 ): Promise<SubtreeRestoreCounts> =>
-  reconcileSubtree(pipe, wanted, rule, { fence: undefined, hasCredentials, hasContainers: true, log: () => {} })
+  reconcileSubtree(pipe, wanted, rule, {
+    lockFence: undefined,
+    hasCredentials,
+    supportsContainers: true,
+    log: () => {},
+  })
 
 export interface Held {
   readonly data: string | null

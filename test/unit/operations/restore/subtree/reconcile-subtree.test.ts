@@ -150,7 +150,7 @@ describe(name, unless(why), () => {
     await restored(pipe, wanted, rule)
 
     const { difference } = await compareSubtree(pipe, wanted, rule)
-    expect(difference.stays.later).toContain(`${top}/extra/later`)
+    expect(difference.kept.later).toContain(`${top}/extra/later`)
     expect(difference.removes).toEqual([])
     expect([...(await held(pipe, top)).keys()].filter(path => /extra|lock/.test(path)).toSorted()).toEqual(
       ['/extra', '/extra/later', '/lock', '/lock/holder'].map(path => top + path),
@@ -220,7 +220,7 @@ describe(name, unless(why), () => {
     await restored(pipe, wanted)
 
     const again = await compareSubtree(pipe, wanted, overwrite)
-    expect(again.difference.unseen).toEqual([top])
+    expect(again.difference.unreadable).toEqual([top])
     expect(isSubtreeDiffEmpty(again.difference)).toBe(true)
     const other = await server.pipe(somebody)
     expect([...(await held(other, top))].map(([path, { acl, next }]) => [path, acl, next]).toSorted()).toEqual(
@@ -253,10 +253,10 @@ describe(name, unless(why), () => {
         ],
         top,
       )
-    const options = { hasCredentials: true, hasContainers: true, log: () => {} }
+    const options = { hasCredentials: true, supportsContainers: true, log: () => {} }
     const token = freshTop()
     await create(pipe, token)
-    const size = { parts: 4, bytes: 1000 }
+    const size = { maxOpCount: 4, bytes: 1000 }
     let isCut = true
     let requests = 2
 
@@ -266,13 +266,13 @@ describe(name, unless(why), () => {
       await create(pipe, `${top}/extra`)
       const way = cutAfter(server.member, requests)
       const wanted = shape(top)
-      const line = await openBatchClient({ dial: [way], timeoutMs: 10_000, auth: user }).catch(() => undefined)
-      const fence = await nextFence(pipe, token)
-      if (line) await reconcileSubtree(line, wanted, mirror, { ...options, fence, size }).catch(() => {})
+      const line = await openBatchClient({ endpoints: [way], timeoutMs: 10_000, auth: user }).catch(() => undefined)
+      const lockFence = await nextFence(pipe, token)
+      if (line) await reconcileSubtree(line, wanted, mirror, { ...options, lockFence, size }).catch(() => {})
       isCut = way.isCut
       line?.drop('over')
 
-      await reconcileSubtree(pipe, wanted, mirror, { ...options, fence: await nextFence(pipe, token) })
+      await reconcileSubtree(pipe, wanted, mirror, { ...options, lockFence: await nextFence(pipe, token) })
 
       expect(
         isSubtreeDiffEmpty((await compareSubtree(pipe, wanted, mirror)).difference),
@@ -292,7 +292,7 @@ describe(name, unless(why), () => {
 
   test('cut off behind any request while what is above it was missing, too, every ACL is the right one in the end', async () => {
     const pipe = await server.pipe(user)
-    const options = { hasCredentials: true, hasContainers: true, log: () => {} }
+    const options = { hasCredentials: true, supportsContainers: true, log: () => {} }
     const token = freshTop()
     await create(pipe, token)
     let isCut = true
@@ -304,14 +304,14 @@ describe(name, unless(why), () => {
       )
       const wanted = wantedOf(paths, `${top}/a/b`)
       const way = cutAfter(server.member, requests)
-      const line = await openBatchClient({ dial: [way], timeoutMs: 10_000, auth: user }).catch(() => undefined)
-      const size = { parts: 1, bytes: 1000 }
-      const fence = await nextFence(pipe, token)
-      if (line) await reconcileSubtree(line, wanted, overwrite, { ...options, fence, size }).catch(() => {})
+      const line = await openBatchClient({ endpoints: [way], timeoutMs: 10_000, auth: user }).catch(() => undefined)
+      const size = { maxOpCount: 1, bytes: 1000 }
+      const lockFence = await nextFence(pipe, token)
+      if (line) await reconcileSubtree(line, wanted, overwrite, { ...options, lockFence, size }).catch(() => {})
       isCut = way.isCut
       line?.drop('over')
 
-      await reconcileSubtree(pipe, wanted, overwrite, { ...options, fence: await nextFence(pipe, token) })
+      await reconcileSubtree(pipe, wanted, overwrite, { ...options, lockFence: await nextFence(pipe, token) })
 
       const acls = [...(await held(pipe, top))].map(([path, { acl }]) => [path.slice(top.length), acl])
       expect(Object.fromEntries(acls), `cut behind request ${requests}`).toEqual({
@@ -343,9 +343,9 @@ describe(name, unless(why), () => {
     })
 
     const options = {
-      fence: undefined,
+      lockFence: undefined,
       hasCredentials: false,
-      hasContainers: true,
+      supportsContainers: true,
       log: (text: string) => said.push(text),
     }
     await reconcileSubtree(overtaking, wanted, { mode: 'merge', removesUpTo: 0n }, options)
@@ -365,9 +365,9 @@ describe(name, unless(why), () => {
     await pipe.call(opCodes.setData, 'setData', to => to.string(path).buffer(theirData).int(-1))
 
     const applying = applySubtreeDiff(pipe, difference, {
-      fence: undefined,
+      lockFence: undefined,
       hasCredentials: false,
-      hasContainers: true,
+      supportsContainers: true,
     })
 
     await expect(applying).rejects.toThrow(ConcurrentZnodeChangeError)
@@ -390,8 +390,8 @@ describe(name, unless(why), () => {
         }
       },
     })
-    const size = { parts: 1, bytes: 100_000 }
-    const options = { fence: undefined, hasCredentials: false, hasContainers: true, size, log: () => {} }
+    const size = { maxOpCount: 1, bytes: 100_000 }
+    const options = { lockFence: undefined, hasCredentials: false, supportsContainers: true, size, log: () => {} }
 
     const counts = await reconcileSubtree(overtaken, wanted, { mode: 'merge', removesUpTo: 0n }, options)
 
@@ -418,7 +418,7 @@ describe(name, unless(why), () => {
       },
     })
 
-    const options = { fence: undefined, hasCredentials: false, hasContainers: true, log: () => {} }
+    const options = { lockFence: undefined, hasCredentials: false, supportsContainers: true, log: () => {} }
     const end = reconcileSubtree(overtaken, wanted, { mode: 'merge', removesUpTo: 0n }, options)
 
     await expect(end).rejects.toThrow(TooManyConflictsError)
@@ -431,8 +431,8 @@ describe(name, unless(why), () => {
     await create(pipe, `${top}-token`, Buffer.from('2'))
     const before = await held(pipe, top)
 
-    const fence = { path: `${top}-token`, version: 1 }
-    const options = { fence, hasCredentials: false, hasContainers: true, log: () => {} }
+    const lockFence = { path: `${top}-token`, version: 1 }
+    const options = { lockFence, hasCredentials: false, supportsContainers: true, log: () => {} }
     await expect(reconcileSubtree(pipe, wanted, overwrite, options)).rejects.toThrow(WriteAfterLostLockError)
 
     expect(await held(pipe, top)).toEqual(before)

@@ -142,7 +142,7 @@ describe(name, unless(why), () => {
     const end = BigInt(of34.summary.zxid)
     const { source } = subtreeOf(await planned('/', { into: '/x' }))
     const files = await openBackedUpZookeeperFiles(await openBackupObjectPinnedByDigest(ctx, source))
-    const { lastTime: to } = await readTransactionTimeline(files, { fuzzEnd: 0n, upTo: undefined, timeMs: undefined })
+    const { lastTimeMs: to } = await readTransactionTimeline(files, { fuzzEnd: 0n, upTo: undefined, timeMs: undefined })
     if (to === undefined) throw new Error('no transactions')
 
     const earlier = await planned('/', { into: '/x', at: { zxid: end - 3n } })

@@ -64,7 +64,7 @@ export function swapMasters(): SwapMasters {
     cutOff: master => void cut.add(master),
     holdWrites: master => writeFileSync(inMaster(master, 'hold'), ''),
     letGo: master => writeFileSync(inMaster(master, 'go'), ''),
-    data: master => folders.map(({ at }) => readFileSync(inMaster(master, join(root, at, 'says')), 'utf8')),
+    data: master => folders.map(({ subpath }) => readFileSync(inMaster(master, join(root, subpath, 'says')), 'utf8')),
     has: isThere,
     loseImage(master) {
       for (const of of [getSwapStateFolder, getSwapDataFolder])
@@ -98,9 +98,9 @@ function layOut(master: string): void {
   const beside = join(master, getSwapDataFolder('replicated-log', run))
   const folder = join(master, getSwapStateFolder('replicated-log', run))
   mkdirSync(folder, { recursive: true })
-  for (const { at, name } of folders) {
+  for (const { subpath, name } of folders) {
     for (const [place, says] of [
-      [join(master, root, at), 'old'],
+      [join(master, root, subpath), 'old'],
       [join(beside, 'new', name), 'new'],
     ] as const) {
       mkdirSync(place, { recursive: true })

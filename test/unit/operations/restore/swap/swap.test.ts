@@ -23,7 +23,7 @@ const steps = {
 const [first, second] = [contextOf(1), contextOf(2)]
 const close = (stepContext: typeof first) => ({
   ...stepContext,
-  mustEndFirst: ['swap/stop', 'swap/data'].map(part => ({ part, attempt: 1 })),
+  stepsToAwait: ['swap/stop', 'swap/data'].map(part => ({ part, attempt: 1 })),
 })
 
 const stop = ({ ctx }: SwapMasters) => stopServiceForSwapHandler.perform(steps.stop, ctx, first)

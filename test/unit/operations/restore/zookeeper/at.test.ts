@@ -5,11 +5,11 @@ import { chooseRestorePointInTimeline } from '../../../../../src/operations/rest
 
 const content = { kind: 'zookeeper-files', exactAt: '0x100000060', fuzzEnd: '0x100000050' }
 const moments: TransactionTimeline = {
-  earliest: 0x100000020n,
-  earliestTime: Date.UTC(2026, 10, 20, 1, 0),
+  earliestZxid: 0x100000020n,
+  earliestTimeMs: Date.UTC(2026, 10, 20, 1, 0),
   lastZxid: 0x100000060n,
-  lastTime: Date.UTC(2026, 10, 20, 2, 0),
-  targetPoint: { zxid: 0x100000040n, time: Date.UTC(2026, 10, 20, 1, 30) },
+  lastTimeMs: Date.UTC(2026, 10, 20, 2, 0),
+  targetPoint: { zxid: 0x100000040n, timeMs: Date.UTC(2026, 10, 20, 1, 30) },
   candidates: [0x100000030n, 0x100000030n],
 }
 
@@ -17,7 +17,7 @@ describe('--at', () => {
   test('left out, it is the end that the backup was proven for', () => {
     expect(chooseRestorePointInTimeline(undefined, content, moments)).toEqual({
       zxid: 0x100000060n,
-      time: moments.lastTime,
+      time: moments.lastTimeMs,
       fuzzEnd: 0x100000050n,
     })
   })
@@ -30,7 +30,7 @@ describe('--at', () => {
   })
 
   test.each([0x10000001fn, 0x100000061n])('%i is not in the backup, and the range that is gets named', zxid => {
-    const asked = { ...moments, targetPoint: { zxid, time: undefined } }
+    const asked = { ...moments, targetPoint: { zxid, timeMs: undefined } }
 
     expect(() => chooseRestorePointInTimeline({ zxid }, content, asked)).toThrow(
       /states go from 0x100000020 \(2026-11-20T01:00:00.000Z\) to 0x100000060 \(2026-11-20T02:00:00.000Z\)/,
