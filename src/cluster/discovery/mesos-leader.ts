@@ -27,15 +27,34 @@ export async function fetchAgents(ctx: ClusterContext) {
  */
 const getRegisteredAgents = createCachedRequest(fetchRegisteredAgents, 2000)
 
+const leaderTexts = {
+  label: 'Mesos master',
+  qualifier: ' with a recovered registry',
+  suggestion: suggest`find out more:  dcosctl check`,
+}
+
 /** Asking for its health once more would cost half a second, because Mesos limits that request. */
 const findLeaderWithHealth = (ctx: ClusterContext): Promise<{ name: NodeName; health: MasterHealth }> =>
   findLeader(ctx, {
     queryNode: async masterName => ({ name: masterName, health: await getMasterHealth(ctx, masterName) }),
     isLeader: ({ health }) => health.standing === 'leading',
-    label: 'Mesos master',
-    qualifier: ' with a recovered registry',
-    suggestion: suggest`find out more:  dcosctl check`,
+    ...leaderTexts,
   })
+
+/**
+ * Returns an agent's present status (undefined if it is not registered), and a client for the leader. Only a leader that
+ * has read its registry lists any agents, so such a list saves the wait for its metrics.
+ * @throws as `findLeadingMaster`
+ */
+export async function fetchAgentStatus(ctx: ClusterContext, agentId: string) {
+  const listAgents = async (mesos: HttpService) => ({ mesos, agents: await fetchRegisteredAgents(mesos) })
+  const { mesos, agents } = await findLeader(ctx, {
+    queryNode: masterName => listAgents(createNodeServiceHttpClient(ctx, masterName, 'mesos')),
+    isLeader: listing => listing.agents.length > 0,
+    ...leaderTexts,
+  }).catch(async () => listAgents(await getMesosLeaderClient(ctx)))
+  return { mesos, agentStatus: agents.find(({ id }) => id === agentId)?.standing }
+}
 
 /**
  * Returns the name of the leading Mesos master.

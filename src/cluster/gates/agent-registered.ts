@@ -3,7 +3,7 @@
 import { formatCount, formatShortList } from '../../base/text/format.ts'
 import { type Suggestion, suggest } from '../../base/text/suggestion.ts'
 import { parseMarathonTaskId } from '../../clients/marathon/task-id.ts'
-import { fetchRegisteredAgents, isAwaitingReregistration } from '../../clients/mesos/agents.ts'
+import { isAwaitingReregistration } from '../../clients/mesos/agents.ts'
 import { fetchMesosTasks, type MesosTask } from '../../clients/mesos/tasks.ts'
 import { isAgentDeactivated } from '../../plan/facts/agent-status.ts'
 import { gateOverrideCommandTemplate } from '../../plan/override.ts'
@@ -12,7 +12,7 @@ import { sanitizeName } from '../../plan/values.ts'
 import { type ClusterContext, createNodeServiceHttpClient } from '../context/cluster-context.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
 import { buildNodeLogsCommand, dcosUnits, suggestUnitRestart } from '../dcos/units.ts'
-import { fetchAgents, getAgentName, getMesosLeaderClient } from '../discovery/mesos-leader.ts'
+import { fetchAgentStatus, fetchAgents, getAgentName } from '../discovery/mesos-leader.ts'
 import { runAsRootOnNode } from '../discovery/node.ts'
 import { describeAgentAbsence, resetAgentUnreachableTimer } from './agent-absence.ts'
 import type { GateCheck } from './checker.ts'
@@ -86,15 +86,14 @@ export const agentNotAwaitingReregistrationCheck: GateCheck<'agent-not-awaited'>
 }
 
 export const agentDrainStateCheck: GateCheck<'agent-standing'> = async ({ node, id, is: expectedState }, ctx) => {
-  const leaderClient = await getMesosLeaderClient(ctx)
-  const agentStanding = (await fetchRegisteredAgents(leaderClient)).find(agent => agent.id === id)?.standing
-  if (agentStanding === expectedState) return { well: true, saw: agentStanding, wanted: expectedState }
-  if (agentStanding === 'draining') {
-    const agentTasks = (await fetchMesosTasks(leaderClient)).filter(({ agent }) => agent === id)
+  const { mesos, agentStatus } = await fetchAgentStatus(ctx, id)
+  if (agentStatus === expectedState) return { well: true, saw: agentStatus, wanted: expectedState }
+  if (agentStatus === 'draining') {
+    const agentTasks = (await fetchMesosTasks(mesos)).filter(({ agent }) => agent === id)
     return { well: false, wanted: expectedState, ...describeRemainingDrain(node, agentTasks) }
   }
-  const saw = `${node} is ${agentStanding ?? 'not registered'}`
-  const isDown = agentStanding === undefined || agentStanding === 'not active'
+  const saw = `${node} is ${agentStatus ?? 'not registered'}`
+  const isDown = agentStatus === undefined || agentStatus === 'not active'
   const abandonHint = suggest`if somebody else wanted that, end this run:  dcosctl run abandon --reason '…'`
   return { well: false, saw, wanted: expectedState, remedy: isDown ? suggestUnitRestart(node, 'agent') : abandonHint }
 }

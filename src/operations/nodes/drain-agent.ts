@@ -2,10 +2,9 @@
 
 import { OperationError } from '../../base/errors.ts'
 import type { HttpService } from '../../clients/http/service.ts'
-import { fetchRegisteredAgents } from '../../clients/mesos/agents.ts'
 import { deactivateMesosAgent, drainMesosAgent, reactivateMesosAgent } from '../../clients/mesos/drain.ts'
 import type { ClusterContext } from '../../cluster/context/cluster-context.ts'
-import { getMesosLeaderClient } from '../../cluster/discovery/mesos-leader.ts'
+import { fetchAgentStatus } from '../../cluster/discovery/mesos-leader.ts'
 import type { EngineActionHandler } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { AgentStatus } from '../../plan/facts/agent-status.ts'
@@ -33,21 +32,17 @@ function createStateChangeHandler<A extends Change>(
 ): EngineActionHandler<A, ClusterContext> {
   return {
     async probe({ node, id }, ctx) {
-      const agentStatus = await getAgentStanding(await getMesosLeaderClient(ctx), id)
+      const { agentStatus } = await fetchAgentStatus(ctx, id)
       if (agentStatus === undefined) return { unclear: `${node} is not registered with Mesos (${id})` }
       return isWantedStatus(agentStatus) ? 'in-place' : 'absent'
     },
 
     async perform(action, ctx) {
-      const mesos = await getMesosLeaderClient(ctx)
+      const { mesos } = await fetchAgentStatus(ctx, action.id)
       await requestChange(mesos, action)
-      const newStatus = await getAgentStanding(mesos, action.id)
+      const { agentStatus: newStatus } = await fetchAgentStatus(ctx, action.id)
       if (newStatus !== undefined && isWantedStatus(newStatus)) return `${action.node} is ${newStatus}`
       throw new OperationError(`Mesos accepted the request, but ${action.node} is ${newStatus ?? 'not registered'}`)
     },
   }
 }
-
-/** Returns the agent's state, or undefined if Mesos doesn't list it. */
-const getAgentStanding = async (mesos: HttpService, agentId: string): Promise<AgentStatus | undefined> =>
-  (await fetchRegisteredAgents(mesos)).find(({ id }) => id === agentId)?.standing

@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { HttpService } from '../../../../src/clients/http/service.ts'
 import type { ClusterContext } from '../../../../src/cluster/context/cluster-context.ts'
-import { fetchAgents, findLeadingMaster } from '../../../../src/cluster/discovery/mesos-leader.ts'
+import { fetchAgentStatus, fetchAgents, findLeadingMaster } from '../../../../src/cluster/discovery/mesos-leader.ts'
 import { fetchNodeStatus } from '../../../../src/cluster/discovery/node.ts'
 import {
   createCachedRequest,
@@ -106,4 +106,27 @@ test('the list of agents costs one of the rationed requests for metrics, however
   await fetchAgents(fake.ctx)
 
   expect(http.mock.calls.map(([{ path }]) => path).filter(path => path.includes('metrics'))).toHaveLength(1)
+})
+
+test("an agent's status costs no request for metrics, and follows a new leader", async () => {
+  const fake = fakeContext()
+  const [{ id }] = (await fetchAgents(fake.ctx)).agents
+  const oldLeader = await findLeadingMaster(fake.ctx)
+  const newLeader = oldLeader === 'm1' ? 'm2' : 'm1'
+  fake.node(oldLeader).mesos = 'standby'
+  fake.node(newLeader).mesos = 'leading'
+  invalidateRequestCache(fake.ctx)
+  const spies = [oldLeader, newLeader].map(name => vi.spyOn(fake.node(name).host, 'http'))
+
+  expect((await fetchAgentStatus(fake.ctx, id)).agentStatus).toBe('active')
+  expect(spies.flatMap(({ mock }) => mock.calls.map(([{ path }]) => path))).toEqual(['/slaves', '/slaves'])
+})
+
+test('the empty list of a leader that has not read its registry does not mean that an agent is gone', async () => {
+  const fake = fakeContext()
+  const [{ id }] = (await fetchAgents(fake.ctx)).agents
+  fake.node(await findLeadingMaster(fake.ctx)).mesos = 'elected-not-recovered'
+  invalidateRequestCache(fake.ctx)
+
+  await expect(fetchAgentStatus(fake.ctx, id)).rejects.toThrow('no Mesos master leads with a recovered registry')
 })
