@@ -43,6 +43,8 @@ interface RunbookTraits {
   /** A node takes as long as the operator's command and a boot. */
   readonly patchesHosts?: true
   readonly isAlwaysNodeByNode?: true
+  /** It goes node by node, but without the cluster file's limits, zones and hooks. */
+  readonly ignoresRolloutSettings?: true
   readonly hasRollback?: true
   /** `run rollback` undoes it only if it is named. */
   readonly changesSettings?: true
@@ -171,7 +173,7 @@ const runbooks = {
     summaryTopic: 'loss',
   },
   'reinstall-node': { failure: 'pauses', summaryTopic: 'loss' },
-  'drain-agents': { failure: 'pauses', summaryTopic: 'loss' },
+  'drain-agents': { failure: 'pauses', summaryTopic: 'loss', ignoresRolloutSettings: true },
   'activate-agents': { failure: 'pauses' },
   'forget-agent': {
     failure: {

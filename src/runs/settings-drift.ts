@@ -8,7 +8,7 @@ import { visitPlan } from '../engine/plan-parts.ts'
 import { isOptionalStepFinishedOrFailed } from '../engine/resume-point.ts'
 import type { RunState } from '../engine/state.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
-import { listRollingParts } from '../plan/estimate.ts'
+import { listRollingParts, listRollouts } from '../plan/estimate.ts'
 import { getRunbookTraits } from '../plan/runbooks.ts'
 import { type CheckData, listTopLevelSteps } from '../plan/types.ts'
 import { findUpgradeScriptInPlan } from './membership.ts'
@@ -24,10 +24,11 @@ export function describeSettingsDrift(runState: RunState, clusterFile: ClusterFi
     // `run resume` explains a plan that this version can't read.
     return []
   }
+  const { ignoresRolloutSettings } = getRunbookTraits(plan)
   const format = (value: string | number) => redactUrl(String(value))
   return [
     ...scriptSettings(plan, clusterFile),
-    ...agentSettings(plan, clusterFile),
+    ...(ignoresRolloutSettings ? [] : [...agentSettings(plan, clusterFile), ...hookSettings(plan, clusterFile)]),
     ...timeoutSettings(plan, clusterFile),
     ...backupSettings(plan, runState, clusterFile),
   ]
@@ -51,7 +52,20 @@ function agentSettings(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): re
       ? [['upgrade.agents.soak', formatDuration(rollout.soak), formatDuration(durationToSeconds(agents.soak))] as const]
       : []),
     ['upgrade.agents.failures', rollout.budget.failures, agents.failures],
+    // The plan has the zones, but not the key that named them.
+    ['upgrade.agents.zoneBy', rollout.zones ? 'a value' : 'nothing', agents.zoneBy ? 'a value' : 'nothing'],
   ]
+}
+
+/** A hook's command is read from the cluster file when it runs, so only a hook that the plan has no step for differs. */
+function hookSettings(plan: DcosPlan, { hooks }: ClusterFile): readonly Setting[] {
+  const laneParts = listRollouts(plan).flatMap(({ lanes }) => lanes[0]?.parts ?? [])
+  const plannedHooks = laneParts.flatMap(part =>
+    part.kind === 'step' && 'hook' in part.action ? part.action.hook : [],
+  )
+  return (['beforeNode', 'afterNode'] as const)
+    .filter(hook => hooks?.[hook] && laneParts.length > 0 && !plannedHooks.includes(hook))
+    .map(hook => [`hooks.${hook}`, 'nothing', 'a command'])
 }
 
 /**
