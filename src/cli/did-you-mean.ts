@@ -60,7 +60,7 @@ interface CommandInfo {
   readonly ids: readonly string[]
 }
 
-/** Rewords oclif's errors about unknown or missing flags and extra arguments. Returns undefined for other errors. */
+/** Rewords oclif's errors about unknown or missing flags and arguments. Returns undefined for other errors. */
 export function toMistypedInputError(error: Error, { id, flags, ids }: CommandInfo): DcosctlError | undefined {
   const help = suggest`see:  dcosctl ${id.split(':')} --help`
   const usage = (message: string, ...suggestions: readonly Suggestion[]) => usageError(message, ...suggestions, help)
@@ -81,6 +81,8 @@ export function toMistypedInputError(error: Error, { id, flags, ids }: CommandIn
       ? unknownCommandError([...id.split(':'), ...extraArgs], ids)
       : usage(`Unexpected argument: ${extraArgs.join(' ')}.`)
   }
+  if ('args' in error && Array.isArray(error.args) && /^Missing \d+ required arg/.test(error.message))
+    return usage(`This command needs ${error.args.map(({ name }) => String(name).toUpperCase()).join(' and ')}.`)
   const missing = [...error.message.matchAll(/Missing required flag ([a-z-]+)/g)].map(([, flag]) => `--${flag}`)
   return 'oclif' in error && missing.length > 0 ? usage(`This command needs ${missing.join(' and ')}.`) : undefined
 }

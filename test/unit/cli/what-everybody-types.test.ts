@@ -13,6 +13,7 @@ test.each([
   ['-v', 0, 'dcosctl/'],
   ['upgrade --dry-run', 2, 'did you mean --plan?'],
   ['run abandon', 2, 'This command needs --reason.'],
+  ['node add', 2, 'This command needs HOST.\nNothing was changed.'],
   ['node exec m1 --config /nonexistent -- df -h', 2, 'There is no cluster file'],
 ])('dcosctl %s exits with %i and prints "%s"', (line, exit, text) => {
   const launcher = join(import.meta.dirname, '../../../bin/dcosctl')
