@@ -74,7 +74,7 @@ export function findRemovableFramework({ frameworks, znodes }: DiscoveredFramewo
     throw refusedError(
       `A client is connected and holds znodes in ${framework.znodes.path}: the scheduler of ${framework.name} probably still runs.`,
     )
-  const unreadablePath = znodes.unreadable.find(path => path.startsWith(`${serviceZnodePrefix}${framework.key}`))
+  const unreadablePath = znodes.unreadable.find(path => `${path}/`.startsWith(`${serviceZnodePrefix}${framework.key}/`))
   if (unreadablePath)
     throw refusedError(`${unreadablePath} can't be read.`, 'set zookeeper.auth in the cluster file to a user that may')
   if (!hasReservationsOrZnodes(framework)) throw refusedError(`${framework.name} left nothing behind.`, listSuggestion)

@@ -25,8 +25,8 @@ export function createConstraintFilter(
     case 'UNLIKE': {
       const matchingValues = findMatchingValues(constraint, agents)
       const hasNotTimedOut = !hasConstraintRegexTimedOut(constraint, agents)
-      if (matchingValues === undefined) return () => hasNotTimedOut
       const isLike = operator.toUpperCase() === 'LIKE'
+      if (!matchingValues) return agent => hasNotTimedOut && (!isLike || getFieldValue(agent) !== undefined)
       return agent => matchingValues.has(getFieldValue(agent)) === isLike
     }
     case 'IS':
@@ -45,17 +45,19 @@ export function createConstraintFilter(
  */
 const isKnownField = (field: string): boolean => !field.startsWith('@') || field === '@hostname'
 
-export const getAgentHostnameOrAttribute = (agent: AgentCapacity, field: string): string | undefined =>
-  ['hostname', '@hostname'].includes(field) ? agent.hostname : agent.attributes[field]
+export const isHostnameField = (field: string): boolean => field === 'hostname' || field === '@hostname'
 
-/** Returns the agents' values that match the regex, or undefined if matching took too long. */
+export const getAgentHostnameOrAttribute = (agent: AgentCapacity, field: string): string | undefined =>
+  isHostnameField(field) ? agent.hostname : agent.attributes[field]
+
+/** Returns the agents' values that match the regex, or undefined if only Java knows its syntax or it took too long. */
 function findMatchingValues(
   { field, value }: ConstraintWithoutLocation,
   agents: readonly AgentCapacity[],
 ): ReadonlySet<string | undefined> | undefined {
   const agentValues = agents.flatMap(agent => getAgentHostnameOrAttribute(agent, field) ?? [])
   const pattern = compilePattern(value)
-  return pattern ? matchRegexWithTimeout(pattern, agentValues, agents) : new Set(agentValues)
+  return pattern ? matchRegexWithTimeout(pattern, agentValues, agents) : undefined
 }
 
 const compilePattern = (regexText: string | undefined): RegExp | undefined => {

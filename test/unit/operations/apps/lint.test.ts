@@ -470,3 +470,13 @@ describe('a template', () => {
     expect(errorsOf(wrong)).toEqual(['args', 'healthChecks[0].portIndex'])
   })
 })
+
+test.each([
+  ['no-agent-fits', { constraints: [['rack', 'UNLIKE', '(?i)R9']] }, false],
+  ['no-agent-fits', { constraints: [['rack', 'LIKE', '(?i)R1']] }, false],
+  ['deployment-cannot-proceed', { constraints: [['@hostname', 'UNIQUE']] }, true],
+  ['too-little-memory', { cmd: 'java -Xmx1000m -Xmx512m -jar a.jar', mem: 1024 }, false],
+  ['too-little-memory', { cmd: 'java -Xmx512m -Xmx1000m -jar a.jar', mem: 1024 }, true],
+])('%s reads %j as Marathon and Java do', (rule, definition, isFound) => {
+  expect(findingsOf({ ...good, ...definition }).some(finding => finding.rule === rule)).toBe(isFound)
+})

@@ -51,6 +51,10 @@ describe('frameworks cleanup', () => {
     expect(() => findRemovableFramework(seen({ ...kafka, ...now }), 'data/kafka')).toThrow(message)
   })
 
+  test("is not held up by the hidden znodes of a service whose name begins like this one's", () => {
+    expect(findRemovableFramework(seen(kafka, ['/dcos-service-data__kafka-2/Tasks']), 'data/kafka')).toEqual(kafka)
+  })
+
   test('is refused if a part of its znodes is hidden, or nobody knows the name', () => {
     expect(() => findRemovableFramework(seen(kafka, ['/dcos-service-data__kafka/Tasks']), 'data/kafka')).toThrow(
       "can't be read",

@@ -1,4 +1,5 @@
 // Rules about instances and deployments.
+import { isHostnameField } from '../constraints.ts'
 import { findAgentsThatFitOneInstance } from '../placement.ts'
 import { type LintRule, singleLintProblem } from '../rule.ts'
 import type { NormalizedAppOrPod } from '../workload.ts'
@@ -71,7 +72,7 @@ export const noSpareAgentForDeploymentRule: LintRule = {
     const { persistentVolumes, instances, upgradeStrategy, constraints } = workload
     const count = instances.number ?? 1
     const keepsAllInstances = Math.ceil(count * (upgradeStrategy.at('minimumHealthCapacity').number ?? 1)) >= count
-    const hostConstraint = constraints.find(({ field, operator }) => field === 'hostname' && operator === 'UNIQUE')
+    const hostConstraint = constraints.find(({ field, operator }) => isHostnameField(field) && operator === 'UNIQUE')
     if (!cluster || !keepsAllInstances || !hostConstraint || persistentVolumes.length > 0 || count === 0) return []
     // Report only if exactly as many agents fit as there are instances. If fewer fit, the rule `no-agent-fits` reports
     // it.

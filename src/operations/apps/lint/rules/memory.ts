@@ -59,7 +59,8 @@ const usesJava = ({ commands }: AppOrPodContainer, image: DefinitionValueWithPat
 function findMaxHeap({ commands, envVariables }: AppOrPodContainer): { readonly megabytes: number } | undefined {
   const commandAndEnvTexts = [...commands, ...envVariables.map(([, value]) => value)].flatMap(({ text }) => text ?? [])
   for (const text of commandAndEnvTexts) {
-    const [, size, unit = ''] = /-Xmx(\d+)([kmg]?)\b/i.exec(text) ?? []
+    // Java takes the last one.
+    const [, size, unit = ''] = [...text.matchAll(/-Xmx(\d+)([kmg]?)\b/gi)].at(-1) ?? []
     if (size !== undefined) return { megabytes: Math.round(Number(size) * (mbPerUnit[unit.toLowerCase()] ?? 1)) }
   }
   return undefined
